@@ -19,16 +19,16 @@ void ack_tracker::settle(std::uint64_t tag, bool requeue)
 {
     if (tag < first_ || tag >= first_ + states_.size())
         return;
-    auto& s = states_[static_cast<std::size_t>(tag - first_)];
-    if (s != state::open)
+    auto& tag_state = states_[static_cast<std::size_t>(tag - first_)];
+    if (tag_state != state::open)
         return;
     --open_;
     if (requeue) {
-        s = state::done;
+        tag_state = state::done;
         requeued_.push_back({tag, false, true});
         return;
     }
-    s = state::acked;
+    tag_state = state::acked;
     last_acked_ = std::max(last_acked_, tag);
     lowest_acked_ = lowest_acked_ == 0 ? tag : std::min(lowest_acked_, tag);
 }
@@ -53,10 +53,10 @@ std::vector<ack_tracker::command> ack_tracker::take_commands()
 
     // Ack the tags behind an open tag one by one, so that a slow handler does not use up the prefetch.
     for (auto tag = std::max(lowest_acked_, first_); tag <= last_acked_ && lowest_acked_ != 0; ++tag) {
-        auto& s = states_[static_cast<std::size_t>(tag - first_)];
-        if (s != state::acked)
+        auto& tag_state = states_[static_cast<std::size_t>(tag - first_)];
+        if (tag_state != state::acked)
             continue;
-        s = state::done;
+        tag_state = state::done;
         out.push_back({tag, false, false});
     }
     last_acked_ = 0;

@@ -20,10 +20,10 @@ bool is_limit_error(const std::exception& error)
     return text.find("queue limit") != text.npos || text.find("connection limit") != text.npos;
 }
 
-std::vector<std::string> queue_names(const std::string& prefix, const topology& t)
+std::vector<std::string> queue_names(const std::string& prefix, const topology& wanted)
 {
     std::vector<std::string> out{unrouted_exchange(prefix), missed_marker_queue(prefix)};
-    for (const auto& q : t.queues)
+    for (const auto& q : wanted.queues)
         for (auto& name : with_retry_and_dead_queues(full_name(prefix, q.name)))
             out.push_back(std::move(name));
     return out;
@@ -31,41 +31,41 @@ std::vector<std::string> queue_names(const std::string& prefix, const topology& 
 
 } // namespace
 
-int queue_count(const topology& t)
+int queue_count(const topology& wanted)
 {
-    return static_cast<int>(queue_names("", t).size());
+    return static_cast<int>(queue_names("", wanted).size());
 }
 
-int available_queues(const settings& s, const topology& t)
+int available_queues(const settings& options, const topology& wanted)
 {
-    auto link = connect_to_any(s, role);
-    const auto existing = static_cast<int>(std::ranges::count_if(queue_names(s.prefix, t),
+    auto link = connect_to_any(options, role);
+    const auto existing = static_cast<int>(std::ranges::count_if(queue_names(options.prefix, wanted),
         [&](const std::string& name) { return link->ready_message_count(name).has_value(); }));
-    const int missing = queue_count(t) - existing;
+    const int missing = queue_count(wanted) - existing;
     const arguments temporary{{"x-queue-type", "classic"}, {"x-expires", stand_in_lifetime_ms}};
     int declared = 0;
     try {
         for (; declared < missing; ++declared)
-            link->declare_queue(stand_in_queue(s.prefix, declared), temporary);
+            link->declare_queue(stand_in_queue(options.prefix, declared), temporary);
     }
     catch (const refused_by_broker& e) {
         if (!is_limit_error(e))
             throw;
         link->close();
-        link = connect_to_any(s, role);
+        link = connect_to_any(options, role);
     }
     for (int i = 0; i < declared; ++i)
-        link->delete_queue(stand_in_queue(s.prefix, i));
+        link->delete_queue(stand_in_queue(options.prefix, i));
     link->close();
     return existing + declared;
 }
 
-int available_connections(const settings& s, int wanted)
+int available_connections(const settings& options, int wanted)
 {
     std::vector<std::unique_ptr<connection>> links;
     try {
         while (std::ssize(links) < wanted)
-            links.push_back(connect_to_any(s, role));
+            links.push_back(connect_to_any(options, role));
     }
     catch (const base::dependency_down& e) {
         if (!is_limit_error(e))
@@ -76,12 +76,12 @@ int available_connections(const settings& s, int wanted)
     return static_cast<int>(links.size());
 }
 
-int consumer_count(const settings& s, const topology& t)
+int consumer_count(const settings& options, const topology& wanted)
 {
-    const auto link = connect_to_any(s, role);
+    const auto link = connect_to_any(options, role);
     int out = 0;
-    for (const auto& q : t.queues)
-        if (const auto state = link->inspect_queue(full_name(s.prefix, q.name)))
+    for (const auto& q : wanted.queues)
+        if (const auto state = link->inspect_queue(full_name(options.prefix, q.name)))
             out += static_cast<int>(state->consumers);
     link->close();
     return out;

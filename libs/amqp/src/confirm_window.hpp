@@ -74,14 +74,14 @@ private:
     };
 
     template <class F>
-    void close(slot& s, F& done)
+    void close(slot& confirmed, F& done)
     {
-        if (!s.open)
+        if (!confirmed.open)
             return;
-        s.open = false;
+        confirmed.open = false;
         --open_;
-        done(s.value);
-        s.value = T{};
+        done(confirmed.value);
+        confirmed.value = T{};
     }
 
     void pop_settled_slots()

@@ -27,11 +27,11 @@ constexpr amqp_channel_t inspection_channel = 2;
 constexpr int frame_max = 131'072;
 constexpr auto system_certificates = "/etc/ssl/certs/ca-certificates.crt";
 
-timeval as_timeval(std::chrono::milliseconds d)
+timeval as_timeval(std::chrono::milliseconds duration)
 {
     timeval tv{};
-    tv.tv_sec = static_cast<time_t>(d.count() / 1000);
-    tv.tv_usec = static_cast<suseconds_t>(d.count() % 1000 * 1000);
+    tv.tv_sec = static_cast<time_t>(duration.count() / 1000);
+    tv.tv_usec = static_cast<suseconds_t>(duration.count() % 1000 * 1000);
     return tv;
 }
 
@@ -59,15 +59,15 @@ void set_socket_option(int fd, int level, int name, int value)
 
 } // namespace
 
-connection::connection(const broker_address& to, const settings& s, const std::string& role)
+connection::connection(const broker_address& to, const settings& options, const std::string& role)
     : user_(to.user), where_(fmt::format("{}:{}", to.host, to.port))
 {
     state_ = amqp_new_connection();
     if (state_ == nullptr)
         throw std::bad_alloc();
     try {
-        open_socket(to, s);
-        log_in(to, s, role);
+        open_socket(to, options);
+        log_in(to, options, role);
     }
     catch (...) {
         amqp_destroy_connection(state_);
@@ -93,15 +93,15 @@ int connection::fd() const
     return amqp_get_sockfd(state_);
 }
 
-void connection::open_socket(const broker_address& to, const settings& s)
+void connection::open_socket(const broker_address& to, const settings& options)
 {
-    const timeval timeout = as_timeval(s.connect_timeout);
+    const timeval timeout = as_timeval(options.connect_timeout);
     amqp_socket_t* socket = nullptr;
     if (to.tls) {
         socket = amqp_ssl_socket_new(state_);
         if (socket == nullptr)
             throw connection_lost("RabbitMQ: TLS is not available");
-        const std::string& ca_file = s.ca_file.empty() ? system_certificates : s.ca_file;
+        const std::string& ca_file = options.ca_file.empty() ? system_certificates : options.ca_file;
         if (amqp_ssl_socket_set_cacert(socket, ca_file.c_str()) != AMQP_STATUS_OK)
             throw connection_lost(fmt::format("RabbitMQ: could not load certificates from {}", ca_file));
         amqp_ssl_socket_set_ssl_versions(socket, AMQP_TLSv1_2, AMQP_TLSvLATEST);
@@ -136,7 +136,7 @@ void connection::open_socket(const broker_address& to, const settings& s)
     }
 
     const int socket_fd = fd();
-    const int seconds = static_cast<int>(std::max<std::int64_t>(s.heartbeat.count(), 1));
+    const int seconds = static_cast<int>(std::max<std::int64_t>(options.heartbeat.count(), 1));
     set_socket_option(socket_fd, IPPROTO_TCP, TCP_NODELAY, 1);
     set_socket_option(socket_fd, SOL_SOCKET, SO_KEEPALIVE, 1);
     set_socket_option(socket_fd, IPPROTO_TCP, TCP_KEEPIDLE, seconds);
@@ -144,13 +144,14 @@ void connection::open_socket(const broker_address& to, const settings& s)
     set_socket_option(socket_fd, IPPROTO_TCP, TCP_KEEPCNT, 2);
     // When the socket buffer is full, a publish blocks inside the library with no timeout. TCP_USER_TIMEOUT
     // ends that wait when the peer has accepted no data for this long.
-    const auto taken_within = std::max<std::chrono::milliseconds>(s.confirm_deadline, s.heartbeat);
+    const auto taken_within =
+        std::max<std::chrono::milliseconds>(options.confirm_deadline, options.heartbeat);
     set_socket_option(socket_fd, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(taken_within.count()));
 }
 
-void connection::log_in(const broker_address& to, const settings& s, const std::string& role)
+void connection::log_in(const broker_address& to, const settings& options, const std::string& role)
 {
-    const timeval timeout = as_timeval(s.connect_timeout);
+    const timeval timeout = as_timeval(options.connect_timeout);
     amqp_set_handshake_timeout(state_, &timeout);
     amqp_set_rpc_timeout(state_, &timeout);
 
@@ -159,12 +160,12 @@ void connection::log_in(const broker_address& to, const settings& s, const std::
     std::vector<amqp_table_entry_t> capabilities{flag_entry("consumer_cancel_notify"),
         flag_entry("connection.blocked"), flag_entry("publisher_confirms"),
         flag_entry("authentication_failure_close")};
-    const std::string name = s.connection_name.empty() ? role : s.connection_name + " " + role;
+    const std::string name = options.connection_name.empty() ? role : options.connection_name + " " + role;
     std::vector<amqp_table_entry_t> about{table_entry("product", std::string_view("coursegate")),
         table_entry("connection_name", std::string_view(name)),
         table_entry("capabilities", make_table(capabilities))};
     const amqp_table_t client = make_table(about);
-    const auto heartbeat = static_cast<int>(std::clamp<std::int64_t>(s.heartbeat.count(), 1, 600));
+    const auto heartbeat = static_cast<int>(std::clamp<std::int64_t>(options.heartbeat.count(), 1, 600));
     check_reply(amqp_login_with_properties(state_, to.vhost.c_str(), 0, frame_max, heartbeat, &client,
                     AMQP_SASL_METHOD_PLAIN, to.user.c_str(), to.password.expose().c_str()),
         "log in");
@@ -259,22 +260,22 @@ void connection::handle_frame(const amqp_frame_t& frame, broker_listener& to)
     const auto& method = frame.payload.method;
     switch (method.id) {
     case AMQP_BASIC_DELIVER_METHOD: {
-        const auto& m = *static_cast<const amqp_basic_deliver_t*>(method.decoded);
+        const auto& delivered = *static_cast<const amqp_basic_deliver_t*>(method.decoded);
         partial_ = content::delivery;
         partial_message_ = message{};
-        partial_message_.consumer_tag = from_amqp_bytes(m.consumer_tag);
-        partial_message_.exchange = from_amqp_bytes(m.exchange);
-        partial_message_.routing_key = from_amqp_bytes(m.routing_key);
-        partial_message_.tag = m.delivery_tag;
-        partial_message_.redelivered = m.redelivered != 0;
+        partial_message_.consumer_tag = from_amqp_bytes(delivered.consumer_tag);
+        partial_message_.exchange = from_amqp_bytes(delivered.exchange);
+        partial_message_.routing_key = from_amqp_bytes(delivered.routing_key);
+        partial_message_.tag = delivered.delivery_tag;
+        partial_message_.redelivered = delivered.redelivered != 0;
         return;
     }
     case AMQP_BASIC_RETURN_METHOD: {
-        const auto& m = *static_cast<const amqp_basic_return_t*>(method.decoded);
+        const auto& returned = *static_cast<const amqp_basic_return_t*>(method.decoded);
         partial_ = content::returned;
         partial_message_ = message{};
-        partial_message_.exchange = from_amqp_bytes(m.exchange);
-        partial_message_.routing_key = from_amqp_bytes(m.routing_key);
+        partial_message_.exchange = from_amqp_bytes(returned.exchange);
+        partial_message_.routing_key = from_amqp_bytes(returned.routing_key);
         return;
     }
     case AMQP_BASIC_ACK_METHOD: {
@@ -331,8 +332,8 @@ void connection::cork(bool on)
     set_socket_option(fd(), IPPROTO_TCP, TCP_CORK, on ? 1 : 0);
 }
 
-void connection::publish(
-    const std::string& exchange, const std::string& routing_key, const properties& p, std::string_view body)
+void connection::publish(const std::string& exchange, const std::string& routing_key,
+    const properties& metadata, std::string_view body)
 {
     amqp_basic_properties_t out{};
     out._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
@@ -343,19 +344,19 @@ void connection::publish(
         out._flags |= flag_bit;
         member = to_amqp_bytes(value);
     };
-    set(p.content_type, AMQP_BASIC_CONTENT_TYPE_FLAG, out.content_type);
-    set(p.message_id, AMQP_BASIC_MESSAGE_ID_FLAG, out.message_id);
-    set(p.type, AMQP_BASIC_TYPE_FLAG, out.type);
-    set(p.correlation_id, AMQP_BASIC_CORRELATION_ID_FLAG, out.correlation_id);
-    set(p.user_id, AMQP_BASIC_USER_ID_FLAG, out.user_id);
-    if (p.timestamp != 0) {
+    set(metadata.content_type, AMQP_BASIC_CONTENT_TYPE_FLAG, out.content_type);
+    set(metadata.message_id, AMQP_BASIC_MESSAGE_ID_FLAG, out.message_id);
+    set(metadata.type, AMQP_BASIC_TYPE_FLAG, out.type);
+    set(metadata.correlation_id, AMQP_BASIC_CORRELATION_ID_FLAG, out.correlation_id);
+    set(metadata.user_id, AMQP_BASIC_USER_ID_FLAG, out.user_id);
+    if (metadata.timestamp != 0) {
         out._flags |= AMQP_BASIC_TIMESTAMP_FLAG;
-        out.timestamp = static_cast<std::uint64_t>(p.timestamp);
+        out.timestamp = static_cast<std::uint64_t>(metadata.timestamp);
     }
     std::vector<amqp_table_entry_t> headers;
-    if (!p.headers.empty()) {
-        headers.reserve(p.headers.size());
-        for (const auto& [key, value] : p.headers)
+    if (!metadata.headers.empty()) {
+        headers.reserve(metadata.headers.size());
+        for (const auto& [key, value] : metadata.headers)
             headers.push_back(table_entry(key, std::string_view(value)));
         out._flags |= AMQP_BASIC_HEADERS_FLAG;
         out.headers = make_table(headers);
@@ -406,9 +407,9 @@ void connection::cancel(const std::string& consumer_tag)
     check_reply(amqp_get_rpc_reply(state_), "cancel a consumer");
 }
 
-void connection::declare_queue(const std::string& name, const arguments& a)
+void connection::declare_queue(const std::string& name, const arguments& extra_arguments)
 {
-    auto entries = entries_of(a);
+    auto entries = entries_of(extra_arguments);
     amqp_queue_declare(state_, channel, to_amqp_bytes(name), 0, 1, 0, 0, make_table(entries));
     check_reply(amqp_get_rpc_reply(state_), "declare a queue");
 }
@@ -421,9 +422,10 @@ void connection::declare_exclusive_queue(const std::string& name)
     check_reply(amqp_get_rpc_reply(state_), "declare a queue");
 }
 
-void connection::declare_exchange(const std::string& name, const std::string& type, const arguments& a)
+void connection::declare_exchange(
+    const std::string& name, const std::string& type, const arguments& extra_arguments)
 {
-    auto entries = entries_of(a);
+    auto entries = entries_of(extra_arguments);
     amqp_exchange_declare(
         state_, channel, to_amqp_bytes(name), to_amqp_bytes(type), 0, 1, 0, 0, make_table(entries));
     check_reply(amqp_get_rpc_reply(state_), "declare an exchange");
@@ -533,12 +535,12 @@ void connection::require_not_found(const char* what)
     second_channel_ = false;
 }
 
-std::unique_ptr<connection> connect_to_any(const settings& s, const std::string& role)
+std::unique_ptr<connection> connect_to_any(const settings& options, const std::string& role)
 {
     std::string why = "AMQP_URL contains no URL";
-    for (const auto& address : s.addresses) {
+    for (const auto& address : options.addresses) {
         try {
-            return std::make_unique<connection>(address, s, role);
+            return std::make_unique<connection>(address, options, role);
         }
         catch (const connection_lost& e) {
             why = e.what();

@@ -84,7 +84,7 @@ class connection
 {
 public:
     // Connects, logs in and opens the channel. Throws connection_lost.
-    connection(const broker_address& to, const settings& s, const std::string& role);
+    connection(const broker_address& to, const settings& options, const std::string& role);
     ~connection(); // drops the socket: the broker requeues unacked messages
     connection(const connection&) = delete;
     connection& operator=(const connection&) = delete;
@@ -108,7 +108,7 @@ public:
 
     // Publishes a mandatory, persistent message. Does not wait for the confirm: see on_confirm. Throws
     // connection_lost.
-    void publish(const std::string& exchange, const std::string& routing_key, const properties& p,
+    void publish(const std::string& exchange, const std::string& routing_key, const properties& metadata,
         std::string_view body);
     void ack(std::uint64_t tag, bool multiple);
     void requeue(std::uint64_t tag, bool multiple);
@@ -120,9 +120,9 @@ public:
     void set_prefetch(int count); // applies to consumers started after this call
     void consume(const std::string& queue, const std::string& consumer_tag);
     void cancel(const std::string& consumer_tag);
-    void declare_queue(const std::string& name, const arguments& a);
+    void declare_queue(const std::string& name, const arguments& extra_arguments);
     void declare_exclusive_queue(const std::string& name); // ends with this connection; others get 405
-    void declare_exchange(const std::string& name, const std::string& type, const arguments& a);
+    void declare_exchange(const std::string& name, const std::string& type, const arguments& extra_arguments);
     void bind(const std::string& queue, const std::string& exchange, const std::string& routing_key,
         const arguments& headers = {});
     void unbind(const std::string& queue, const std::string& exchange, const std::string& routing_key,
@@ -139,8 +139,8 @@ public:
     bool has_exchange(const std::string& name);
 
 private:
-    void open_socket(const broker_address& to, const settings& s);
-    void log_in(const broker_address& to, const settings& s, const std::string& role);
+    void open_socket(const broker_address& to, const settings& options);
+    void log_in(const broker_address& to, const settings& options, const std::string& role);
     void handle_frame(const amqp_frame_t_& frame, broker_listener& to);
     void dispatch_complete_message(broker_listener& to);
     void check_status(int status, const char* what) const;
@@ -169,6 +169,6 @@ private:
 
 // For tools that connect once: connects to the first address in the list that responds. Throws base::dependency_down
 // with the last address's error.
-std::unique_ptr<connection> connect_to_any(const settings& s, const std::string& role);
+std::unique_ptr<connection> connect_to_any(const settings& options, const std::string& role);
 
 } // namespace coursegate::amqp

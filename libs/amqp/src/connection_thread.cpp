@@ -38,8 +38,8 @@ std::thread start_without_signals(const std::string& name, std::function<void()>
 
 } // namespace
 
-worker::worker(async::executor ex, settings s, std::string role)
-    : executor_(std::move(ex)), settings_(std::move(s)), role_(std::move(role)), changed_(executor_),
+worker::worker(async::executor ex, settings options, std::string role)
+    : executor_(std::move(ex)), settings_(std::move(options)), role_(std::move(role)), changed_(executor_),
       backoff_({std::chrono::milliseconds(200), std::chrono::milliseconds(5'000)}),
       reconnects_(metrics::get_counter("coursegate_amqp_reconnects_total",
           "Connections to RabbitMQ that were lost or failed", {{"role", role_}})),
@@ -174,13 +174,13 @@ void worker::run_reconnect_loop()
         try {
             if (addresses.empty())
                 throw connection_lost("AMQP_URL contains no URL");
-            connection c(addresses[next_address_], settings_, role_);
+            connection broker(addresses[next_address_], settings_, role_);
             if (std::chrono::steady_clock::now() < start_deadline_) {
                 const std::lock_guard lock(mutex_);
                 has_connected_in_time_ = true;
             }
-            serve(c);
-            c.close();
+            serve(broker);
+            broker.close();
             break;
         }
         catch (const refused_by_broker& e) {
@@ -207,9 +207,9 @@ void worker::run_reconnect_loop()
     changed_.set();
 }
 
-void worker::pause(std::chrono::milliseconds d)
+void worker::pause(std::chrono::milliseconds duration)
 {
-    const auto until = std::chrono::steady_clock::now() + d;
+    const auto until = std::chrono::steady_clock::now() + duration;
     for (auto now = std::chrono::steady_clock::now(); now < until && !stopping_;
         now = std::chrono::steady_clock::now())
     {

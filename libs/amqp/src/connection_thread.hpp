@@ -27,7 +27,7 @@ namespace coursegate::amqp {
 class worker
 {
 public:
-    worker(async::executor ex, settings s, std::string role);
+    worker(async::executor ex, settings options, std::string role);
     virtual ~worker();
     worker(const worker&) = delete;
     worker& operator=(const worker&) = delete;
@@ -56,7 +56,7 @@ public:
 protected:
     // Runs on the thread. serve() returns when stopping() is true and all work is done. An exception means
     // that the connection is lost; the worker then reconnects.
-    virtual void serve(connection& c) = 0;
+    virtual void serve(connection& broker) = 0;
     // Runs on the thread: when a connection failed or was lost, repeatedly during an outage, and once at the
     // end.
     virtual void on_disconnected(bool at_the_end) = 0;
@@ -75,7 +75,7 @@ protected:
 
 private:
     void run_reconnect_loop();
-    void pause(std::chrono::milliseconds d);
+    void pause(std::chrono::milliseconds duration);
     void on_connection_lost(const std::string& why, const std::exception_ptr& refused);
 
     async::executor executor_;

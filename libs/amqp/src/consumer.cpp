@@ -44,15 +44,16 @@ public:
 
     void record_outcome(const std::string& outcome, steady::duration took)
     {
-        auto& f = by_outcome_[outcome];
-        if (f.total == nullptr) {
-            const metrics::labels l{{"handler", name_}, {"outcome", outcome}};
-            f.total = &metrics::get_counter("coursegate_handler_total", "Messages handled, by outcome", l);
-            f.seconds =
-                &metrics::get_histogram("coursegate_handler_seconds", "Time in the handler, by outcome", l);
+        auto& instruments = by_outcome_[outcome];
+        if (instruments.total == nullptr) {
+            const metrics::labels labels{{"handler", name_}, {"outcome", outcome}};
+            instruments.total =
+                &metrics::get_counter("coursegate_handler_total", "Messages handled, by outcome", labels);
+            instruments.seconds = &metrics::get_histogram(
+                "coursegate_handler_seconds", "Time in the handler, by outcome", labels);
         }
-        f.total->increment();
-        f.seconds->observe(took);
+        instruments.total->increment();
+        instruments.seconds->observe(took);
     }
 
 private:
@@ -79,13 +80,13 @@ struct outcome
 // Everything here runs on the executor; the broker thread lives in the member `thread`.
 struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 {
-    impl(async::executor ex, settings s, topology t, const events::subscriptions& subs, publisher& p,
-        handled_callback n, sender_check c)
-        : executor(ex), subscriptions(subs), copies(p), on_handled(std::move(n)), check_sender(std::move(c)),
-          waiting(ex), handlers(ex), background(ex), finished(ex), probe_now(ex),
-          redrives({"redrives", 1, 16}),
+    impl(async::executor ex, settings options, topology wanted, const events::subscriptions& subs,
+        publisher& copy_publisher, handled_callback after_handling, sender_check sender_checker)
+        : executor(ex), subscriptions(subs), copies(copy_publisher), on_handled(std::move(after_handling)),
+          check_sender(std::move(sender_checker)), waiting(ex), handlers(ex), background(ex), finished(ex),
+          probe_now(ex), redrives({"redrives", 1, 16}),
           thread(
-              ex, std::move(s), std::move(t), subs.queues(),
+              ex, std::move(options), std::move(wanted), subs.queues(),
               [this](std::vector<item_ptr> items) {
                   asio::post(executor, [self = shared_from_this(), items = std::move(items)] {
                       for (const auto& i : items)
@@ -116,21 +117,22 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 
     // True if this delivery is obsolete: the broker redelivers the message, or the consumer is about to
     // requeue it.
-    bool is_obsolete(const item& i) const { return stopping || !thread.is_current(i); }
+    bool is_obsolete(const item& delivery) const { return stopping || !thread.is_current(delivery); }
 
-    void begin_handling(const item_ptr& i)
+    void begin_handling(const item_ptr& delivery)
     {
-        const bool begun = !stopping && handlers.spawn("message",
-                                            [self = shared_from_this(), i] { return self->handle(i); });
+        const bool begun = !stopping && handlers.spawn("message", [self = shared_from_this(), delivery] {
+            return self->handle(delivery);
+        });
         if (!begun)
-            thread.settle(*i, true);
+            thread.settle(*delivery, true);
     }
 
-    async::task<void> handle(item_ptr i)
+    async::task<void> handle(item_ptr delivery)
     {
         struct in_flight_guard
         {
-            explicit in_flight_guard(impl& s) : self(s) { self.in_flight.add(1); }
+            explicit in_flight_guard(impl& owner) : self(owner) { self.in_flight.add(1); }
             ~in_flight_guard()
             {
                 self.in_flight.add(-1);
@@ -142,51 +144,54 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         const in_flight_guard one{*this};
         bool done = false;
         try {
-            done = co_await process_message(i);
+            done = co_await process_message(delivery);
         }
         catch (const std::exception& error) {
             // Either stop() timed out and interrupted the handler, or this class has a bug. In both cases the
             // message is requeued below.
             if (!stopping)
                 log::error("could not acknowledge or reject message",
-                    {{"event_id", i->content.props.message_id}, {"error", error.what()}});
+                    {{"event_id", delivery->content.props.message_id}, {"error", error.what()}});
         }
-        thread.settle(*i, !done);
+        thread.settle(*delivery, !done);
     }
 
     // Returns true to ack the message, false to requeue it.
-    async::task<bool> process_message(item_ptr i)
+    async::task<bool> process_message(item_ptr delivery)
     {
-        const auto& from = *i->from;
-        const int attempt = attempt_of(i->content.props);
-        if (is_redrive_request(*i))
-            co_return co_await redrive(i);
+        const auto& from = *delivery->from;
+        const int attempt = attempt_of(delivery->content.props);
+        if (is_redrive_request(*delivery))
+            co_return co_await redrive(delivery);
 
-        auto parsed = events::parse_envelope(i->content.body);
+        auto parsed = events::parse_envelope(delivery->content.body);
         if (!parsed.has_value())
             co_return co_await dead_letter_message(
-                i, "", attempt, parsed.error().detail, logger_for(*i, attempt));
-        if (const auto reason = check_authenticity(i->content, *parsed); !reason.empty()) {
+                delivery, "", attempt, parsed.error().detail, logger_for(*delivery, attempt));
+        if (const auto reason = check_authenticity(delivery->content, *parsed); !reason.empty()) {
             metrics::get_counter("coursegate_forged_messages_total",
                 "Messages from an unauthorized publisher", {{"queue", from.full}})
                 .increment();
-            co_return co_await dead_letter_message(i, "", attempt, reason, logger_for(*i, attempt));
+            co_return co_await dead_letter_message(
+                delivery, "", attempt, reason, logger_for(*delivery, attempt));
         }
 
-        events::message_context context = context_of(*i, std::move(*parsed), attempt);
+        events::message_context context = context_of(*delivery, std::move(*parsed), attempt);
         const auto* const entry =
             subscriptions.find(from.wanted.name, context.envelope.type, context.envelope.version);
         if (entry == nullptr)
             co_return co_await dead_letter_message(
-                i, "", attempt, "no handler for " + context.envelope.routing_key(), context.log);
+                delivery, "", attempt, "no handler for " + context.envelope.routing_key(), context.log);
         context.handler = entry->handler_name;
         context.log = context.log.with({{"handler", context.handler}});
 
-        auto& m = metrics_by_handler.try_emplace(entry->handler_name, entry->handler_name).first->second;
-        const bool is_noted = !from.wanted.uses_inbox || i->content.props.headers.contains(header::redriven);
+        auto& measured =
+            metrics_by_handler.try_emplace(entry->handler_name, entry->handler_name).first->second;
+        const bool is_noted =
+            !from.wanted.uses_inbox || delivery->content.props.headers.contains(header::redriven);
         // A message that need not wait for a pause is handled even during shutdown.
-        const std::function<bool()> over = [this, &i] {
-            return (stopping && waiting.is_active()) || !thread.is_current(*i);
+        const std::function<bool()> over = [this, &delivery] {
+            return (stopping && waiting.is_active()) || !thread.is_current(*delivery);
         };
         for (;;) {
             const auto resumed = co_await waiting.wait_until_resumed(over);
@@ -194,73 +199,73 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
                 co_return false;
 
             const auto began = steady::now();
-            const outcome o = co_await run_handler(*entry, context, is_noted);
+            const outcome result = co_await run_handler(*entry, context, is_noted);
             const auto took = steady::now() - began;
 
             if (resumed == consumer_pause::wait_result::trial)
-                report_trial(o.down);
-            if (o.interrupted)
+                report_trial(result.down);
+            if (result.interrupted)
                 co_return false;
-            if (!o.down.empty()) {
-                m.record_outcome("paused", took);
-                waiting.begin(o.down);
+            if (!result.down.empty()) {
+                measured.record_outcome("paused", took);
+                waiting.begin(result.down);
                 continue; // retries this message when the dependency is back; does not count as an attempt
             }
-            if (!o.verdict) {
-                m.record_outcome("error", took);
-                context.log.error("message handler failed", {{"error", o.failed}});
-                co_return co_await schedule_retry(
-                    i, context.handler, attempt, retry_delay_after(attempt), o.failed, context.log);
+            if (!result.verdict) {
+                measured.record_outcome("error", took);
+                context.log.error("message handler failed", {{"error", result.failed}});
+                co_return co_await schedule_retry(delivery, context.handler, attempt,
+                    retry_delay_after(attempt), result.failed, context.log);
             }
-            switch (o.verdict->what()) {
+            switch (result.verdict->what()) {
             case events::verdict::kind::ack:
-                m.record_outcome("ack", took);
+                measured.record_outcome("ack", took);
                 context.log.debug("handled");
                 co_return true;
             case events::verdict::kind::retry:
-                m.record_outcome("retry", took);
-                co_return co_await schedule_retry(
-                    i, context.handler, attempt, o.verdict->delay(), o.verdict->reason(), context.log);
+                measured.record_outcome("retry", took);
+                co_return co_await schedule_retry(delivery, context.handler, attempt, result.verdict->delay(),
+                    result.verdict->reason(), context.log);
             case events::verdict::kind::dead_letter:
-                m.record_outcome("dead_letter", took);
+                measured.record_outcome("dead_letter", took);
                 co_return co_await dead_letter_message(
-                    i, context.handler, attempt, o.verdict->reason(), context.log);
+                    delivery, context.handler, attempt, result.verdict->reason(), context.log);
             case events::verdict::kind::postpone:
-                m.record_outcome("postpone", took);
-                context.log.debug("postponed", {{"reason", o.verdict->reason()}});
-                co_await delay_message(i, o.verdict->delay());
+                measured.record_outcome("postpone", took);
+                context.log.debug("postponed", {{"reason", result.verdict->reason()}});
+                co_await delay_message(delivery, result.verdict->delay());
                 break;
             }
         }
     }
 
     // Compares what the event claims with what the broker has verified. Returns "" if they agree.
-    std::string check_authenticity(const message& m, const events::envelope& e) const
+    std::string check_authenticity(const message& received, const events::envelope& envelope) const
     {
-        if (const auto key = original_routing_key(m); !key.empty() && key != e.routing_key())
-            return "event type is " + e.routing_key() + ", but routing key is " + key;
-        const auto login = original_publisher(m);
-        return login && check_sender ? check_sender(*login, e.source) : std::string();
+        if (const auto key = original_routing_key(received); !key.empty() && key != envelope.routing_key())
+            return "event type is " + envelope.routing_key() + ", but routing key is " + key;
+        const auto login = original_publisher(received);
+        return login && check_sender ? check_sender(*login, envelope.source) : std::string();
     }
 
-    static bool is_redrive_request(const item& i)
+    static bool is_redrive_request(const item& delivery)
     {
-        return i.content.props.type == redrive_type &&
-               i.content.routing_key == redrive_key(i.from->wanted.name);
+        return delivery.content.props.type == redrive_type &&
+               delivery.content.routing_key == redrive_key(delivery.from->wanted.name);
     }
 
     // After a crash in the middle, the request is redelivered and redrives the remaining dead letters.
-    async::task<bool> redrive(item_ptr i)
+    async::task<bool> redrive(item_ptr delivery)
     {
-        const auto work = [s = thread.configuration(), queue = i->from->wanted.name,
-                              ids = redrive_request_ids(i->content)] {
-            return dead_letters(s).redrive(queue, ids);
+        const auto work = [options = thread.configuration(), queue = delivery->from->wanted.name,
+                              ids = redrive_request_ids(delivery->content)] {
+            return dead_letters(options).redrive(queue, ids);
         };
         std::string error;
         bool is_done = true, has_no_thread = false;
         try {
             const auto moved = co_await redrives.run(work);
-            log::info("dead letters requeued", {{"queue", i->from->full}, {"messages", moved}});
+            log::info("dead letters requeued", {{"queue", delivery->from->full}, {"messages", moved}});
         }
         catch (const base::dependency_down& e) { // e.g. another reader holds the queue: requeue the request
             error = e.what();
@@ -273,13 +278,13 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             error = failure.what();
         }
         if (has_no_thread) {
-            co_await delay_message(i, std::chrono::seconds(1));
-            if (is_obsolete(*i))
+            co_await delay_message(delivery, std::chrono::seconds(1));
+            if (is_obsolete(*delivery))
                 co_return false;
-            co_return co_await redrive(i);
+            co_return co_await redrive(delivery);
         }
         if (!error.empty())
-            log::error("could not requeue dead letters", {{"queue", i->from->full}, {"error", error}});
+            log::error("could not requeue dead letters", {{"queue", delivery->from->full}, {"error", error}});
         co_return is_done;
     }
 
@@ -295,20 +300,20 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         probe_now.set();
     }
 
-    static events::message_context context_of(const item& i, events::envelope e, int attempt)
+    static events::message_context context_of(const item& delivery, events::envelope envelope, int attempt)
     {
         events::message_context out;
-        const auto& props = i.content.props;
+        const auto& props = delivery.content.props;
         if (const auto at = props.headers.find(header::traceparent);
-            e.traceparent.empty() && at != props.headers.end())
-            e.traceparent = at->second;
-        if (e.correlation_id.empty())
-            e.correlation_id = props.correlation_id;
-        out.envelope = std::move(e);
-        out.queue = i.from->wanted.name;
+            envelope.traceparent.empty() && at != props.headers.end())
+            envelope.traceparent = at->second;
+        if (envelope.correlation_id.empty())
+            envelope.correlation_id = props.correlation_id;
+        out.envelope = std::move(envelope);
+        out.queue = delivery.from->wanted.name;
         out.attempt = attempt;
-        out.sender = original_publisher(i.content);
-        out.redelivered = i.content.redelivered;
+        out.sender = original_publisher(delivery.content);
+        out.redelivered = delivery.content.redelivered;
         out.log = log::logger{}.with(
             {{"event_id", out.envelope.id}, {"type", out.envelope.type}, {"attempt", attempt}});
         if (const auto trace_id = base::trace_id_of(out.envelope.traceparent); !trace_id.empty())
@@ -317,9 +322,9 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     }
 
     // A logger for a message that is not a valid event.
-    static log::logger logger_for(const item& i, int attempt)
+    static log::logger logger_for(const item& delivery, int attempt)
     {
-        const auto& props = i.content.props;
+        const auto& props = delivery.content.props;
         return log::logger{}.with(
             {{"event_id", props.message_id}, {"type", props.type}, {"attempt", attempt}});
     }
@@ -328,88 +333,89 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     async::task<outcome> run_handler(
         const events::subscriptions::entry& entry, events::message_context& context, bool is_noted)
     {
-        outcome o;
+        outcome result;
         try {
             auto verdict = co_await entry.handler(context);
             if (is_noted && on_handled && verdict.what() == events::verdict::kind::ack)
                 co_await on_handled(context.queue, context.message_id());
-            o.verdict = std::move(verdict); // set last: if `on_handled` throws, the message is retried
+            result.verdict = std::move(verdict); // set last: if `on_handled` throws, the message is retried
         }
         catch (const base::dependency_down& e) {
-            o.down = *e.what() == '\0' ? "a dependency is down" : e.what();
+            result.down = *e.what() == '\0' ? "a dependency is down" : e.what();
         }
         catch (const boost::system::system_error& e) {
-            o.interrupted = stopping && e.code() == asio::error::operation_aborted;
-            o.failed = e.what();
+            result.interrupted = stopping && e.code() == asio::error::operation_aborted;
+            result.failed = e.what();
         }
         catch (const std::exception& error) {
-            o.failed = error.what();
+            result.failed = error.what();
         }
         catch (...) {
-            o.failed = "unknown exception type";
+            result.failed = "unknown exception type";
         }
-        co_return o;
+        co_return result;
     }
 
-    async::task<void> delay_message(item_ptr i, std::chrono::milliseconds d)
+    async::task<void> delay_message(item_ptr delivery, std::chrono::milliseconds delay)
     {
         // A handler that asks for a zero delay must not cause a busy loop.
-        const auto until = steady::now() + std::max(d, std::chrono::milliseconds(100));
-        for (auto now = steady::now(); now < until && !is_obsolete(*i); now = steady::now())
+        const auto until = steady::now() + std::max(delay, std::chrono::milliseconds(100));
+        for (auto now = steady::now(); now < until && !is_obsolete(*delivery); now = steady::now())
             co_await waiting.interruptible_sleep(until - now);
     }
 
-    async::task<bool> schedule_retry(item_ptr i, std::string handler, int attempt,
+    async::task<bool> schedule_retry(item_ptr delivery, std::string handler, int attempt,
         std::chrono::milliseconds delay, std::string why, log::logger log)
     {
-        if (attempt >= i->from->wanted.max_attempts)
-            co_return co_await publish_dead_letter(i, handler, attempt, why,
+        if (attempt >= delivery->from->wanted.max_attempts)
+            co_return co_await publish_dead_letter(delivery, handler, attempt, why,
                 "retry limit reached (" + std::to_string(attempt) + "): " + why, log);
         log.warning("message will be retried", {{"in_ms", delay.count()}, {"reason", why}});
-        failure f;
-        f.handler = handler;
-        f.error = why;
-        f.at = base::now();
-        auto c = retry_copy(i->content, i->from->full, delay, attempt, f);
-        co_return co_await publish_copy(i, std::move(c));
+        failure cause;
+        cause.handler = handler;
+        cause.error = why;
+        cause.at = base::now();
+        auto c = retry_copy(delivery->content, delivery->from->full, delay, attempt, cause);
+        co_return co_await publish_copy(delivery, std::move(c));
     }
 
     async::task<bool> dead_letter_message(
-        item_ptr i, std::string handler, int attempt, std::string reason, log::logger log)
+        item_ptr delivery, std::string handler, int attempt, std::string reason, log::logger log)
     {
-        return publish_dead_letter(std::move(i), std::move(handler), attempt, reason, reason, std::move(log));
+        return publish_dead_letter(
+            std::move(delivery), std::move(handler), attempt, reason, reason, std::move(log));
     }
 
-    async::task<bool> publish_dead_letter(
-        item_ptr i, std::string handler, int attempt, std::string error, std::string reason, log::logger log)
+    async::task<bool> publish_dead_letter(item_ptr delivery, std::string handler, int attempt,
+        std::string error, std::string reason, log::logger log)
     {
-        const auto& full = i->from->full;
+        const auto& full = delivery->from->full;
         log.error("message dead-lettered", {{"queue", full}, {"reason", reason}});
         metrics::get_counter(
             "coursegate_dead_letters_total", "Messages moved to a dead-letter queue", {{"queue", full}})
             .increment();
-        failure f;
-        f.handler = handler;
-        f.error = error;
-        f.at = base::now();
-        auto c = dead_letter_copy(i->content, full, reason, attempt, f);
-        co_return co_await publish_copy(i, std::move(c));
+        failure cause;
+        cause.handler = handler;
+        cause.error = error;
+        cause.at = base::now();
+        auto c = dead_letter_copy(delivery->content, full, reason, attempt, cause);
+        co_return co_await publish_copy(delivery, std::move(c));
     }
 
     // The original is acked only after the copy's confirm. After a crash between the two both messages exist,
     // and the inbox drops the duplicate. Without a confirm the original stays unacked and the copy is resent
     // until the consumer stops.
-    async::task<bool> publish_copy(item_ptr i, copy c)
+    async::task<bool> publish_copy(item_ptr delivery, copy outgoing)
     {
         base::backoff backoff;
         for (;;) {
-            const auto outcome = co_await copies.publish_copy(c);
+            const auto outcome = co_await copies.publish_copy(outgoing);
             if (outcome == events::delivery::confirmed)
                 co_return true;
-            if (is_obsolete(*i))
+            if (is_obsolete(*delivery))
                 co_return false;
             log::warning("RabbitMQ rejected a republished message, retrying",
-                {{"event_id", c.message_id}, {"queue", c.queue},
+                {{"event_id", outgoing.message_id}, {"queue", outgoing.queue},
                     {"outcome", outcome == events::delivery::refused ? "refused" : "unknown"}});
             co_await waiting.interruptible_sleep(backoff.next());
         }
@@ -454,16 +460,16 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 
     static events::outgoing make_probe(std::string routing_key)
     {
-        events::envelope e;
-        e.id = base::new_uuid();
-        e.source = "/amqp";
-        e.type = probe_type;
-        e.time = base::now();
+        events::envelope envelope;
+        envelope.id = base::new_uuid();
+        envelope.source = "/amqp";
+        envelope.type = probe_type;
+        envelope.time = base::now();
         events::outgoing out;
-        out.message_id = base::to_string(e.id);
+        out.message_id = base::to_string(envelope.id);
         out.type = probe_type;
         out.routing_key = std::move(routing_key);
-        out.body = e.serialize();
+        out.body = envelope.serialize();
         return out;
     }
 
@@ -523,20 +529,21 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         else if (waiting.is_active())
             out.detail = "consumer paused: " + waiting.why();
         else
-            for (const auto& s : thread.consumed_queues())
-                if (!s->is_verified())
-                    out.detail = "no messages received from queue " + s->full + " yet, not even a probe";
-                else if (s->idle_time() > 3 * thread.configuration().probe_interval)
-                    out.detail = "messages stopped arriving from queue " + s->full + ", including probes";
+            for (const auto& source : thread.consumed_queues())
+                if (!source->is_verified())
+                    out.detail = "no messages received from queue " + source->full + " yet, not even a probe";
+                else if (source->idle_time() > 3 * thread.configuration().probe_interval)
+                    out.detail =
+                        "messages stopped arriving from queue " + source->full + ", including probes";
         out.ok = out.detail.empty();
         return out;
     }
 };
 
-consumer::consumer(async::executor ex, settings s, topology t, const events::subscriptions& subs,
+consumer::consumer(async::executor ex, settings options, topology wanted, const events::subscriptions& subs,
     publisher& copies, handled_callback note, sender_check check_sender)
-    : impl_(std::make_shared<impl>(
-          std::move(ex), std::move(s), std::move(t), subs, copies, std::move(note), std::move(check_sender)))
+    : impl_(std::make_shared<impl>(std::move(ex), std::move(options), std::move(wanted), subs, copies,
+          std::move(note), std::move(check_sender)))
 {}
 
 consumer::~consumer()

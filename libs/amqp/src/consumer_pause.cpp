@@ -66,11 +66,12 @@ void consumer_pause::extend_pause(const std::string& why)
     wake();
 }
 
-async::task<void> consumer_pause::interruptible_sleep(steady::duration d)
+async::task<void> consumer_pause::interruptible_sleep(steady::duration duration)
 {
     struct timer_registration
     {
-        timer_registration(std::set<asio::steady_timer*>& s, asio::steady_timer& t) : all(s), timer(t)
+        timer_registration(std::set<asio::steady_timer*>& timers, asio::steady_timer& sleeping)
+            : all(timers), timer(sleeping)
         {
             all.insert(&timer);
         }
@@ -79,7 +80,7 @@ async::task<void> consumer_pause::interruptible_sleep(steady::duration d)
         std::set<asio::steady_timer*>& all;
         asio::steady_timer& timer;
     };
-    asio::steady_timer timer{executor_, std::min<steady::duration>(d, std::chrono::hours(24))};
+    asio::steady_timer timer{executor_, std::min<steady::duration>(duration, std::chrono::hours(24))};
     const timer_registration entry{sleepers_, timer};
     boost::system::error_code woken;
     co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, woken));

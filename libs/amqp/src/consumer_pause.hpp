@@ -41,8 +41,8 @@ public:
     bool is_active() const { return active_; }
     const std::string& why() const { return why_; }
 
-    // A wait of at most `d`, ended early by wake().
-    async::task<void> interruptible_sleep(std::chrono::steady_clock::duration d);
+    // A wait of at most `duration`, ended early by wake().
+    async::task<void> interruptible_sleep(std::chrono::steady_clock::duration duration);
     void wake();
 
 private:

@@ -35,8 +35,8 @@ metrics::gauge& ready_messages_gauge(const std::string& queue)
 
 } // namespace
 
-consumed_queue::consumed_queue(queue q, const std::string& prefix)
-    : wanted(std::move(q)), full(full_name(prefix, wanted.name)), tag(wanted.name),
+consumed_queue::consumed_queue(queue definition, const std::string& prefix)
+    : wanted(std::move(definition)), full(full_name(prefix, wanted.name)), tag(wanted.name),
       ready(ready_messages_gauge(full)), dead_lettered(ready_messages_gauge(dead_queue(full))),
       redelivered(metrics::get_counter("coursegate_redeliveries_total",
           "Messages that RabbitMQ may have delivered before", {{"queue", full}})),
@@ -59,11 +59,11 @@ steady::duration consumed_queue::idle_time() const
     return steady::now().time_since_epoch() - steady::duration(seen_.load());
 }
 
-consumer_thread::consumer_thread(async::executor ex, settings s, topology t,
+consumer_thread::consumer_thread(async::executor ex, settings options, topology wanted,
     const std::vector<std::string>& names, std::function<void(std::vector<item_ptr>)> deliver,
     std::function<void()> begun, std::function<void()> lost)
-    : worker(std::move(ex), std::move(s), "consumer"), wanted_(std::move(t)), deliver_(std::move(deliver)),
-      begun_(std::move(begun)), lost_(std::move(lost)), cancelled_(executor()),
+    : worker(std::move(ex), std::move(options), "consumer"), wanted_(std::move(wanted)),
+      deliver_(std::move(deliver)), begun_(std::move(begun)), lost_(std::move(lost)), cancelled_(executor()),
       unrouted_(ready_messages_gauge(unrouted_exchange(configuration().prefix)))
 {
     for (const auto& name : names) {
@@ -76,18 +76,18 @@ consumer_thread::consumer_thread(async::executor ex, settings s, topology t,
         const auto& from =
             *sources_.emplace_back(std::make_unique<consumed_queue>(*at, configuration().prefix));
         for (const auto& full : with_retry_and_dead_queues(from.full)) {
-            auto& q = watched_.emplace_back(watched_queue{full, nullptr});
+            auto& watched = watched_.emplace_back(watched_queue{full, nullptr});
             if (full == from.full)
-                q.ready = &from.ready;
+                watched.ready = &from.ready;
             else if (full == dead_queue(from.full))
-                q.ready = &from.dead_lettered;
+                watched.ready = &from.dead_lettered;
         }
     }
     watched_.push_back({unrouted_exchange(configuration().prefix), &unrouted_});
     check_topology(wanted_);
 }
 
-void consumer_thread::settle(const item& i, bool requeue)
+void consumer_thread::settle(const item& delivery, bool requeue)
 {
     bool check = false;
     {
@@ -96,15 +96,15 @@ void consumer_thread::settle(const item& i, bool requeue)
         if (first)
             settled_at_ = steady::now();
         const bool sleeps = can_delay_acks(); // else the thread is awake, or about to be
-        const auto capacity = static_cast<std::size_t>(requeue ? 0 : i.from->wanted.prefetch / 4);
+        const auto capacity = static_cast<std::size_t>(requeue ? 0 : delivery.from->wanted.prefetch / 4);
         max_batched_acks_ = first ? capacity : std::min(max_batched_acks_, capacity);
-        settlements_.push_back({i.generation, i.content.tag, requeue});
+        settlements_.push_back({delivery.generation, delivery.content.tag, requeue});
         check = first || (sleeps && !can_delay_acks());
         if (!requeue)
             last_work_ = base::now();
     }
-    if (!requeue && is_current(i))
-        i.from->mark_verified();
+    if (!requeue && is_current(delivery))
+        delivery.from->mark_verified();
     if (check)
         wake();
 }
@@ -137,15 +137,15 @@ async::task<void> consumer_thread::cancel_consumers()
 
 // The thread ------------------------------------------------------------------------------------------------
 
-void consumer_thread::serve(connection& c)
+void consumer_thread::serve(connection& broker)
 {
     const auto mine = ++generation_;
     open_.clear();
     for (auto& s : sources_)
         s->try_again_ = {};
     schedule_full_check();
-    check_queues(c);
-    restart_consumers(c);
+    check_queues(broker);
+    restart_consumers(broker);
     mark_ready();
     begun_();
     bool consuming = true;
@@ -153,20 +153,20 @@ void consumer_thread::serve(connection& c)
         // Send requests first: they may buffer frames, which then don't make the socket readable, and read_pending_frames()
         // must find those frames.
         if (consuming && !cancel_wanted_) {
-            check_queues(c);
-            restart_consumers(c);
+            check_queues(broker);
+            restart_consumers(broker);
         }
-        c.read_pending_frames(*this);
+        broker.read_pending_frames(*this);
         dispatch_deliveries();
-        settle_all(c, mine);
+        settle_all(broker, mine);
         if (cancel_wanted_ && std::exchange(consuming, false))
-            cancel_all(c, mine);
+            cancel_all(broker, mine);
         if (stopping()) {
-            settle_all(c, mine);
+            settle_all(broker, mine);
             return; // the broker requeues unsettled messages when the connection closes
         }
         if (!has_pending_acks())
-            wait_for_work(c.fd(), false, wake_source(), poll_timeout(c));
+            wait_for_work(broker.fd(), false, wake_source(), poll_timeout(broker));
     }
 }
 
@@ -181,41 +181,41 @@ void consumer_thread::on_disconnected(bool at_the_end)
     lost_();
 }
 
-void consumer_thread::start_consuming(connection& c, consumed_queue& s)
+void consumer_thread::start_consuming(connection& broker, consumed_queue& source)
 {
-    c.set_prefetch(s.wanted.prefetch);
-    c.consume(s.full, s.tag);
-    s.consuming_ = true;
-    s.verified_ = false;
-    s.record_activity();
+    broker.set_prefetch(source.wanted.prefetch);
+    broker.consume(source.full, source.tag);
+    source.consuming_ = true;
+    source.verified_ = false;
+    source.record_activity();
 }
 
-void consumer_thread::cancel_all(connection& c, std::uint64_t mine)
+void consumer_thread::cancel_all(connection& broker, std::uint64_t mine)
 {
     for (auto& s : sources_)
         if (std::exchange(s->consuming_, false))
-            c.cancel(s->tag);
+            broker.cancel(s->tag);
     // Handle the messages that arrived before the cancel: if requeued, they would be redelivered to another
     // consumer.
-    c.read_pending_frames(*this);
+    broker.read_pending_frames(*this);
     dispatch_deliveries();
-    settle_all(c, mine);
+    settle_all(broker, mine);
     cancelled_.set();
 }
 
 // Starts consuming the queues that are not consumed yet, or that were deleted under their consumer.
-void consumer_thread::restart_consumers(connection& c)
+void consumer_thread::restart_consumers(connection& broker)
 {
     bool any = false;
-    for (auto& s : sources_) {
-        if (s->consuming_ || steady::now() < s->try_again_)
+    for (auto& source : sources_) {
+        if (source->consuming_ || steady::now() < source->try_again_)
             continue;
-        if (!c.ready_message_count(s->full)) {
-            s->try_again_ = steady::now() + s->search_.next();
+        if (!broker.ready_message_count(source->full)) {
+            source->try_again_ = steady::now() + source->search_.next();
             continue;
         }
-        start_consuming(c, *s);
-        record_presence("queue " + s->full, true);
+        start_consuming(broker, *source);
+        record_presence("queue " + source->full, true);
         any = true;
     }
     if (!any)
@@ -226,20 +226,20 @@ void consumer_thread::restart_consumers(connection& c)
 
 // Checks that this daemon's exchanges and queues exist, and updates the depth gauges. The daemon may not
 // declare anything itself.
-void consumer_thread::check_queues(connection& c)
+void consumer_thread::check_queues(connection& broker)
 {
     if (steady::now() < next_check_)
         return;
     const bool is_whole = checks_++ % checks_per_full_check == 0 || !gone_.empty();
     for (const auto& name : writable_exchanges(configuration(), wanted_))
-        record_presence("exchange " + name, c.has_exchange(name));
-    for (const auto& q : watched_) {
-        if (!is_whole && q.ready == nullptr)
+        record_presence("exchange " + name, broker.has_exchange(name));
+    for (const auto& watched : watched_) {
+        if (!is_whole && watched.ready == nullptr)
             continue;
-        const auto waiting = c.ready_message_count(q.name);
-        record_presence("queue " + q.name, waiting.has_value());
-        if (waiting && q.ready != nullptr)
-            q.ready->set(static_cast<double>(*waiting));
+        const auto waiting = broker.ready_message_count(watched.name);
+        record_presence("queue " + watched.name, waiting.has_value());
+        if (waiting && watched.ready != nullptr)
+            watched.ready->set(static_cast<double>(*waiting));
     }
     next_check_ = steady::now() + (gone_.empty() ? configuration().probe_interval : missing_check_interval);
     report_missing();
@@ -278,7 +278,7 @@ void consumer_thread::report_missing()
     missing_ = now;
 }
 
-void consumer_thread::settle_all(connection& c, std::uint64_t mine)
+void consumer_thread::settle_all(connection& broker, std::uint64_t mine)
 {
     std::vector<settlement> taken;
     {
@@ -295,14 +295,14 @@ void consumer_thread::settle_all(connection& c, std::uint64_t mine)
         reset_backoff();
     const bool many = commands.size() > 1;
     if (many)
-        c.cork(true);
+        broker.cork(true);
     for (const auto& command : commands)
         if (command.requeue)
-            c.requeue(command.tag, command.multiple);
+            broker.requeue(command.tag, command.multiple);
         else
-            c.ack(command.tag, command.multiple);
+            broker.ack(command.tag, command.multiple);
     if (many)
-        c.cork(false);
+        broker.cork(false);
 }
 
 bool consumer_thread::has_pending_acks() const
@@ -317,57 +317,57 @@ bool consumer_thread::can_delay_acks() const
            !cancel_wanted_ && !stopping();
 }
 
-std::chrono::milliseconds consumer_thread::poll_timeout(const connection& c) const
+std::chrono::milliseconds consumer_thread::poll_timeout(const connection& broker) const
 {
     const auto now = steady::now();
-    auto until = std::min(now + c.heartbeat() / 2, next_check_);
+    auto until = std::min(now + broker.heartbeat() / 2, next_check_);
     for (const auto& s : sources_)
         if (!s->consuming_)
             until = std::min(until, s->try_again_);
     if (cancel_wanted_)
-        until = now + c.heartbeat() / 2;
+        until = now + broker.heartbeat() / 2;
     const std::lock_guard lock(mutex_);
     if (!settlements_.empty())
         until = std::min(until, settled_at_ + ack_delay);
     return std::max(std::chrono::ceil<std::chrono::milliseconds>(until - now), std::chrono::milliseconds(1));
 }
 
-void consumer_thread::on_delivery(message m)
+void consumer_thread::on_delivery(message received)
 {
-    open_.record_delivery(m.tag);
+    open_.record_delivery(received.tag);
     const auto at = std::find_if(
-        sources_.begin(), sources_.end(), [&](const auto& s) { return s->tag == m.consumer_tag; });
+        sources_.begin(), sources_.end(), [&](const auto& s) { return s->tag == received.consumer_tag; });
     if (at == sources_.end()) {
-        open_.settle(m.tag, true);
+        open_.settle(received.tag, true);
         return;
     }
-    auto& s = **at;
-    s.search_.reset();
-    if (m.redelivered)
-        s.redelivered.increment();
-    if (m.props.type == probe_type)
-        return handle_probe(s, m);
-    s.record_activity();
+    auto& source = **at;
+    source.search_.reset();
+    if (received.redelivered)
+        source.redelivered.increment();
+    if (received.props.type == probe_type)
+        return handle_probe(source, received);
+    source.record_activity();
     auto i = std::make_shared<item>();
-    i->from = &s;
+    i->from = &source;
     i->generation = generation_;
-    i->content = std::move(m);
+    i->content = std::move(received);
     delivered_.push_back(std::move(i));
 }
 
 // A probe proves that an event published now comes out of the queue now. An old probe (left by a stopped
 // instance, or delayed by a long backlog) proves nothing.
-void consumer_thread::handle_probe(consumed_queue& s, const message& m)
+void consumer_thread::handle_probe(consumed_queue& source, const message& received)
 {
-    open_.settle(m.tag, false);
-    if (m.body.empty()) // only the probes of a topology_guard have none
+    open_.settle(received.tag, false);
+    if (received.body.empty()) // only the probes of a topology_guard have none
         last_guard_probe_ = std::chrono::steady_clock::now();
-    const auto probe = events::parse_envelope(m.body);
+    const auto probe = events::parse_envelope(received.body);
     const bool is_for_it = std::any_of(queue_binding_ids.begin(), queue_binding_ids.end(),
-        [&](const char* binding) { return m.routing_key == probe_key(s.wanted.name, binding); });
+        [&](const char* binding) { return received.routing_key == probe_key(source.wanted.name, binding); });
     if (!is_for_it || !probe.has_value() || base::now() - probe->time > configuration().probe_interval)
         return;
-    s.mark_verified();
+    source.mark_verified();
     const std::lock_guard lock(mutex_);
     last_work_ = base::now();
 }
@@ -380,12 +380,12 @@ void consumer_thread::dispatch_deliveries()
 
 void consumer_thread::on_cancel(const std::string& consumer_tag)
 {
-    for (auto& s : sources_) {
-        if (s->tag != consumer_tag)
+    for (auto& source : sources_) {
+        if (source->tag != consumer_tag)
             continue;
-        s->consuming_ = false;
-        s->try_again_ = steady::now() + s->search_.next();
-        record_presence("queue " + s->full, false);
+        source->consuming_ = false;
+        source->try_again_ = steady::now() + source->search_.next();
+        record_presence("queue " + source->full, false);
         schedule_full_check(); // more may have been deleted
         report_missing();
     }

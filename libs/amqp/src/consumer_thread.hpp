@@ -20,7 +20,7 @@ namespace coursegate::amqp {
 // A consumed queue.
 struct consumed_queue
 {
-    consumed_queue(queue q, const std::string& prefix);
+    consumed_queue(queue definition, const std::string& prefix);
 
     const queue wanted;
     const std::string full; // with prefix
@@ -61,16 +61,19 @@ class consumer_thread final : public worker, broker_listener
 public:
     // `deliver`, `begun` (consuming has started or resumed) and `lost` are called on the thread. Throws
     // logic_error when a queue of `names` is not in the topology or has no dead-letter route.
-    consumer_thread(async::executor ex, settings s, topology t, const std::vector<std::string>& names,
-        std::function<void(std::vector<item_ptr>)> deliver, std::function<void()> begun,
-        std::function<void()> lost);
+    consumer_thread(async::executor ex, settings options, topology wanted,
+        const std::vector<std::string>& names, std::function<void(std::vector<item_ptr>)> deliver,
+        std::function<void()> begun, std::function<void()> lost);
 
     // Any thread --------------------------------------------------------------------------------------
 
     const std::vector<std::unique_ptr<consumed_queue>>& consumed_queues() const { return sources_; }
 
-    void settle(const item& i, bool requeue);                                    // false: ack
-    bool is_current(const item& i) const { return i.generation == generation_; } // false: will be redelivered
+    void settle(const item& delivery, bool requeue); // false: ack
+    bool is_current(const item& delivery) const
+    {
+        return delivery.generation == generation_;
+    } // false: will be redelivered
     std::optional<base::time_point> last_work() const;
     std::chrono::steady_clock::time_point last_guard_probe() const { return last_guard_probe_; }
     // A missing exchange or queue that this daemon needs; "" when none is missing.
@@ -87,25 +90,25 @@ private:
         bool requeue;
     };
 
-    void serve(connection& c) override;
+    void serve(connection& broker) override;
     void on_disconnected(bool at_the_end) override;
-    void on_delivery(message m) override;
+    void on_delivery(message received) override;
     void on_cancel(const std::string& consumer_tag) override;
     void on_blocked(bool blocked, const std::string& reason) override { set_blocked(blocked, reason); }
 
-    void start_consuming(connection& c, consumed_queue& s);
-    void restart_consumers(connection& c);
-    void check_queues(connection& c);
+    void start_consuming(connection& broker, consumed_queue& source);
+    void restart_consumers(connection& broker);
+    void check_queues(connection& broker);
     void schedule_full_check();
     void record_presence(const std::string& what, bool is_there);
     void report_missing();
-    void handle_probe(consumed_queue& s, const message& m);
+    void handle_probe(consumed_queue& source, const message& received);
     void dispatch_deliveries();
-    void settle_all(connection& c, std::uint64_t mine);
-    void cancel_all(connection& c, std::uint64_t mine);
+    void settle_all(connection& broker, std::uint64_t mine);
+    void cancel_all(connection& broker, std::uint64_t mine);
     bool has_pending_acks() const;
     bool can_delay_acks() const; // mutex_ held
-    std::chrono::milliseconds poll_timeout(const connection& c) const;
+    std::chrono::milliseconds poll_timeout(const connection& broker) const;
 
     const topology wanted_;
     std::vector<std::unique_ptr<consumed_queue>> sources_;

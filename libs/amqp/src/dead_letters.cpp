@@ -16,21 +16,21 @@ constexpr std::size_t scan_limit = 1'000'000;
 
 } // namespace
 
-dead_letters::dead_letters(const settings& s) : configuration_(s) {}
+dead_letters::dead_letters(const settings& options) : configuration_(options) {}
 
-std::vector<std::pair<std::string, std::size_t>> dead_letters::count_by_queue(const topology& t)
+std::vector<std::pair<std::string, std::size_t>> dead_letters::count_by_queue(const topology& wanted)
 {
     std::vector<std::pair<std::string, std::size_t>> out;
     const auto link = connect_to_any(configuration_, "inspector");
-    for (const auto& q : t.queues) {
-        const auto dead = dead_queue(full_name(configuration_.prefix, q.name));
+    for (const auto& queue : wanted.queues) {
+        const auto dead = dead_queue(full_name(configuration_.prefix, queue.name));
         auto found = link->inspect_queue(dead).value_or(queue_counts{});
         for (int again = 0; found.ready == 0 && found.consumers > 0 && again < 50; ++again) {
             std::this_thread::sleep_for(std::chrono::milliseconds(20));
             found = link->inspect_queue(dead).value_or(queue_counts{});
         }
         if (found.ready > 0)
-            out.emplace_back(q.name, found.ready);
+            out.emplace_back(queue.name, found.ready);
     }
     link->close();
     return out;
@@ -40,8 +40,8 @@ void dead_letters::for_each_message(
     const std::string& queue, std::size_t limit, const std::function<void(const dead_letter&)>& visit)
 {
     move_messages(
-        configuration_, dead_queue(full_name(configuration_.prefix, queue)), limit, [&](message& m) {
-            visit(as_dead_letter(std::move(m)));
+        configuration_, dead_queue(full_name(configuration_.prefix, queue)), limit, [&](message& letter) {
+            visit(as_dead_letter(std::move(letter)));
             return std::nullopt;
         });
 }
@@ -49,10 +49,10 @@ void dead_letters::for_each_message(
 std::size_t dead_letters::redrive(const std::string& queue, const std::set<std::string>& ids)
 {
     const auto full = full_name(configuration_.prefix, queue);
-    const auto back = [&](const message& m) -> std::optional<routed_copy> {
-        if (!ids.contains(message_id_of(m)))
+    const auto back = [&](const message& letter) -> std::optional<routed_copy> {
+        if (!ids.contains(message_id_of(letter)))
             return std::nullopt;
-        routed_copy out{copies_exchange(configuration_.prefix, full), full, redrive_copy(m, full)};
+        routed_copy out{copies_exchange(configuration_.prefix, full), full, redrive_copy(letter, full)};
         out.content.headers[header::redriven] = "1";
         return out;
     };

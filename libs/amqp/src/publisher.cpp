@@ -59,8 +59,8 @@ struct outgoing_message
 
 struct publisher::impl final : worker, broker_listener
 {
-    impl(async::executor ex, settings s, topology t)
-        : worker(std::move(ex), std::move(s), "publisher"), wanted(std::move(t)),
+    impl(async::executor ex, settings options, topology declared)
+        : worker(std::move(ex), std::move(options), "publisher"), wanted(std::move(declared)),
           exchange(events_exchange(configuration().prefix))
     {}
 
@@ -74,7 +74,8 @@ struct publisher::impl final : worker, broker_listener
     bool closed = true;                      // the thread accepts no more items
     std::optional<base::time_point> last_confirm;
 
-    async::task<void> submit_and_wait(std::shared_ptr<publish_batch> b, std::vector<outgoing_message> items)
+    async::task<void> submit_and_wait(
+        std::shared_ptr<publish_batch> batch, std::vector<outgoing_message> items)
     {
         bool first = false;
         {
@@ -90,8 +91,8 @@ struct publisher::impl final : worker, broker_listener
         }
         if (first)
             wake();
-        while (b->left.load(std::memory_order_acquire) > 0)
-            co_await b->done.wait_for(std::chrono::hours(1));
+        while (batch->left.load(std::memory_order_acquire) > 0)
+            co_await batch->done.wait_for(std::chrono::hours(1));
     }
 
     // The publisher's thread --------------------------------------------------------------------------
@@ -119,7 +120,7 @@ struct publisher::impl final : worker, broker_listener
             "coursegate_amqp_published_total", "Messages published, by outcome", {{"outcome", outcome}});
     }
 
-    void report_delivery_outcome(outgoing_message& i, events::delivery outcome)
+    void report_delivery_outcome(outgoing_message& outgoing, events::delivery outcome)
     {
         switch (outcome) {
         case events::delivery::confirmed:
@@ -132,25 +133,25 @@ struct publisher::impl final : worker, broker_listener
             unknown.increment();
             break;
         }
-        if (!i.owner)
+        if (!outgoing.owner)
             return; // a resent event has no caller
-        i.owner->outcomes[i.index] = outcome;
-        if (i.owner->left.fetch_sub(1, std::memory_order_acq_rel) == 1)
-            i.owner->done.set();
+        outgoing.owner->outcomes[outgoing.index] = outcome;
+        if (outgoing.owner->left.fetch_sub(1, std::memory_order_acq_rel) == 1)
+            outgoing.owner->done.set();
     }
 
-    void retain_for_resend(outgoing_message& i)
+    void retain_for_resend(outgoing_message& outgoing)
     {
-        if (!i.owner || i.exchange != exchange || i.props.type == probe_type)
+        if (!outgoing.owner || outgoing.exchange != exchange || outgoing.props.type == probe_type)
             return;
-        i.owner.reset();
-        i.since = steady::now();
-        recently_confirmed.push_back(std::move(i));
+        outgoing.owner.reset();
+        outgoing.since = steady::now();
+        recently_confirmed.push_back(std::move(outgoing));
         if (recently_confirmed.size() > max_retained_events)
             recently_confirmed.pop_front();
     }
 
-    void resend_missed_events(connection& c)
+    void resend_missed_events(connection& broker)
     {
         const auto now = steady::now();
         while (!recently_confirmed.empty() && recently_confirmed.front().since < now - sent_retention)
@@ -158,7 +159,7 @@ struct publisher::impl final : worker, broker_listener
         if (recently_confirmed.empty() || now < next_check)
             return;
         next_check = now + missed_check_interval;
-        if (c.ready_message_count(missed_marker_queue(configuration().prefix)).value_or(0) == 0)
+        if (broker.ready_message_count(missed_marker_queue(configuration().prefix)).value_or(0) == 0)
             return;
         next_check = now + missed_marker_ttl;
         log::warning("a queue missed events, republishing recent events",
@@ -190,15 +191,15 @@ struct publisher::impl final : worker, broker_listener
         }
     }
 
-    void serve(connection& c) override
+    void serve(connection& broker) override
     {
         // Publishing to a missing exchange closes the channel, and the messages would be retried endlessly.
         for (const auto& name : writable_exchanges(configuration(), wanted))
-            if (!c.has_exchange(name))
+            if (!broker.has_exchange(name))
                 throw connection_lost(
                     "exchange " + name +
                     " does not exist in RabbitMQ: run coursegate-ctl migrate to declare it");
-        c.confirm_select();
+        broker.confirm_select();
         mark_ready();
         steady::time_point give_up = steady::time_point::max();
         for (;;) {
@@ -212,10 +213,10 @@ struct publisher::impl final : worker, broker_listener
                     return;
             }
             else
-                resend_missed_events(c);
-            publish_waiting(c);
+                resend_missed_events(broker);
+            publish_waiting(broker);
             try {
-                c.read_pending_frames(*this);
+                broker.read_pending_frames(*this);
             }
             catch (const refused_by_broker& e) {
                 refusal = e.what();
@@ -225,7 +226,8 @@ struct publisher::impl final : worker, broker_listener
             check_confirm_deadline();
             const bool all_done = stopping() && waiting.empty() && outstanding.empty();
             if (!may_send() && !all_done)
-                wait_for_work(c.fd(), socket_full && !waiting.empty(), wake_source(), poll_timeout(c));
+                wait_for_work(
+                    broker.fd(), socket_full && !waiting.empty(), wake_source(), poll_timeout(broker));
         }
     }
 
@@ -238,16 +240,16 @@ struct publisher::impl final : worker, broker_listener
 
     bool blocked = false;
 
-    void publish_waiting(connection& c)
+    void publish_waiting(connection& broker)
     {
         socket_full = false;
         if (!may_send())
             return;
         const bool many = waiting.size() > 1;
         if (many)
-            c.cork(true);
+            broker.cork(true);
         while (may_send()) {
-            if (!c.writable()) {
+            if (!broker.writable()) {
                 socket_full = true;
                 break;
             }
@@ -262,13 +264,13 @@ struct publisher::impl final : worker, broker_listener
                 continue;
             }
             next.since = steady::now();
-            next.props.user_id = c.user();
+            next.props.user_id = broker.user();
             outstanding.push(std::move(next));
             const auto& sent = outstanding.newest();
-            c.publish(sent.exchange, sent.routing_key, sent.props, sent.body);
+            broker.publish(sent.exchange, sent.routing_key, sent.props, sent.body);
         }
         if (many)
-            c.cork(false);
+            broker.cork(false);
     }
 
     // Under a memory alarm RabbitMQ may or may not read messages from the socket, but it confirms nothing.
@@ -281,9 +283,9 @@ struct publisher::impl final : worker, broker_listener
         throw connection_lost("timed out waiting for RabbitMQ to confirm a message");
     }
 
-    std::chrono::milliseconds poll_timeout(const connection& c) const
+    std::chrono::milliseconds poll_timeout(const connection& broker) const
     {
-        auto until = steady::now() + c.heartbeat() / 2;
+        auto until = steady::now() + broker.heartbeat() / 2;
         if (!recently_confirmed.empty() && !stopping())
             until = std::min(until, next_check);
         if (!outstanding.empty())
@@ -303,28 +305,30 @@ struct publisher::impl final : worker, broker_listener
             last_confirm = base::now();
         }
         const auto now = steady::now();
-        outstanding.settle(tag, multiple, [&](outgoing_message& i) {
-            confirm_seconds.observe(now - i.since);
-            const bool is_there = accepted && !i.returned;
-            report_delivery_outcome(i, is_there ? events::delivery::confirmed : events::delivery::refused);
+        outstanding.settle(tag, multiple, [&](outgoing_message& outgoing) {
+            confirm_seconds.observe(now - outgoing.since);
+            const bool is_there = accepted && !outgoing.returned;
+            report_delivery_outcome(
+                outgoing, is_there ? events::delivery::confirmed : events::delivery::refused);
             if (is_there)
-                retain_for_resend(i);
+                retain_for_resend(outgoing);
         });
     }
 
     // A returned message carries no tag, but arrives before its confirm.
-    void on_return(message m) override
+    void on_return(message returned) override
     {
-        auto* const i = outstanding.find([&](const outgoing_message& o) {
-            return !o.returned && o.props.message_id == m.props.message_id &&
-                   o.routing_key == m.routing_key && o.exchange == m.exchange;
+        auto* const i = outstanding.find([&](const outgoing_message& candidate) {
+            return !candidate.returned && candidate.props.message_id == returned.props.message_id &&
+                   candidate.routing_key == returned.routing_key && candidate.exchange == returned.exchange;
         });
         if (i != nullptr)
             i->returned = true;
-        if (m.props.type == probe_type)
+        if (returned.props.type == probe_type)
             return; // the consumer reports the lost binding
         log::warning("RabbitMQ has no queue for a message",
-            {{"event_id", m.props.message_id}, {"exchange", m.exchange}, {"routing_key", m.routing_key}});
+            {{"event_id", returned.props.message_id}, {"exchange", returned.exchange},
+                {"routing_key", returned.routing_key}});
     }
 
     void on_blocked(bool now_blocked, const std::string& reason) override
@@ -338,11 +342,12 @@ struct publisher::impl final : worker, broker_listener
         blocked = false;
         socket_full = false;
         // If the broker forbids one routing key, refuse only that key and keep publishing the others.
-        outstanding.clear([this](outgoing_message& i) {
-            const bool is_refused = refusal.find("'" + i.routing_key + "'") != refusal.npos;
+        outstanding.clear([this](outgoing_message& outgoing) {
+            const bool is_refused = refusal.find("'" + outgoing.routing_key + "'") != refusal.npos;
             if (is_refused)
-                refused_until[i.routing_key] = steady::now() + refused_for;
-            report_delivery_outcome(i, is_refused ? events::delivery::refused : events::delivery::unknown);
+                refused_until[outgoing.routing_key] = steady::now() + refused_for;
+            report_delivery_outcome(
+                outgoing, is_refused ? events::delivery::refused : events::delivery::unknown);
         });
         refusal.clear();
         if (at_the_end || stopping()) {
@@ -359,8 +364,8 @@ struct publisher::impl final : worker, broker_listener
     }
 };
 
-publisher::publisher(async::executor ex, settings s, topology t)
-    : impl_(std::make_shared<impl>(std::move(ex), std::move(s), std::move(t)))
+publisher::publisher(async::executor ex, settings options, topology wanted)
+    : impl_(std::make_shared<impl>(std::move(ex), std::move(options), std::move(wanted)))
 {}
 
 publisher::~publisher()
@@ -404,16 +409,16 @@ async::task<std::vector<events::delivery>> publisher::publish(std::vector<events
 {
     const auto self = impl_;
     const auto here = co_await async::this_executor();
-    const auto b = std::make_shared<publish_batch>(here, messages.size());
+    const auto batch = std::make_shared<publish_batch>(here, messages.size());
     const auto timestamp =
         std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()).count();
 
     std::vector<outgoing_message> items(messages.size());
-    for (std::size_t n = 0; n < messages.size(); ++n) {
-        auto& from = messages[n];
-        auto& to = items[n];
-        to.owner = b;
-        to.index = n;
+    for (std::size_t index = 0; index < messages.size(); ++index) {
+        auto& from = messages[index];
+        auto& to = items[index];
+        to.owner = batch;
+        to.index = index;
         to.exchange = self->exchange;
         to.routing_key = std::move(from.routing_key);
         to.props.headers[to.routing_key] = header_present;
@@ -427,31 +432,31 @@ async::task<std::vector<events::delivery>> publisher::publish(std::vector<events
             to.props.headers["traceparent"] = std::move(from.traceparent);
     }
     if (!items.empty())
-        co_await self->submit_and_wait(b, std::move(items));
-    co_return std::move(b->outcomes);
+        co_await self->submit_and_wait(batch, std::move(items));
+    co_return std::move(batch->outcomes);
 }
 
-async::task<events::delivery> publisher::publish_copy(copy c)
+async::task<events::delivery> publisher::publish_copy(copy outgoing)
 {
     const auto self = impl_;
     const auto here = co_await async::this_executor();
-    const auto b = std::make_shared<publish_batch>(here, 1);
+    const auto batch = std::make_shared<publish_batch>(here, 1);
 
     std::vector<outgoing_message> items(1);
     auto& to = items.front();
-    to.owner = b;
-    to.exchange = copies_exchange(self->configuration().prefix, c.queue);
-    to.routing_key = std::move(c.queue);
-    to.body = std::move(c.body);
-    to.props.content_type = std::move(c.content_type);
-    to.props.message_id = std::move(c.message_id);
-    to.props.type = std::move(c.type);
-    to.props.correlation_id = std::move(c.correlation_id);
+    to.owner = batch;
+    to.exchange = copies_exchange(self->configuration().prefix, outgoing.queue);
+    to.routing_key = std::move(outgoing.queue);
+    to.body = std::move(outgoing.body);
+    to.props.content_type = std::move(outgoing.content_type);
+    to.props.message_id = std::move(outgoing.message_id);
+    to.props.type = std::move(outgoing.type);
+    to.props.correlation_id = std::move(outgoing.correlation_id);
     to.props.timestamp =
         std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()).count();
-    to.props.headers = std::move(c.headers);
-    co_await self->submit_and_wait(b, std::move(items));
-    co_return b->outcomes.front();
+    to.props.headers = std::move(outgoing.headers);
+    co_await self->submit_and_wait(batch, std::move(items));
+    co_return batch->outcomes.front();
 }
 
 } // namespace coursegate::amqp

@@ -23,13 +23,15 @@ std::string dead_letter::reason() const
 
 struct inspector::impl
 {
-    explicit impl(const settings& s) : configuration(s), link(connect_to_any(s, "inspector")) {}
+    explicit impl(const settings& options)
+        : configuration(options), link(connect_to_any(options, "inspector"))
+    {}
 
     settings configuration;
     std::unique_ptr<connection> link;
 };
 
-inspector::inspector(const settings& s) : impl_(std::make_unique<impl>(s)) {}
+inspector::inspector(const settings& options) : impl_(std::make_unique<impl>(options)) {}
 
 inspector::~inspector()
 {
@@ -51,8 +53,8 @@ std::optional<queue_state> inspector::inspect_queue(const std::string& queue)
 std::vector<dead_letter> inspector::peek(const std::string& queue, std::size_t limit)
 {
     std::vector<dead_letter> out;
-    move_messages(impl_->configuration, queue, limit, [&](const message& m) {
-        out.push_back(as_dead_letter(m));
+    move_messages(impl_->configuration, queue, limit, [&](const message& received) {
+        out.push_back(as_dead_letter(received));
         return std::nullopt;
     });
     return out;
@@ -61,11 +63,11 @@ std::vector<dead_letter> inspector::peek(const std::string& queue, std::size_t l
 std::size_t inspector::republish_unrouted(const std::set<std::string>& keys, std::size_t limit)
 {
     const auto& prefix = impl_->configuration.prefix;
-    const auto again = [&](const message& m) -> std::optional<routed_copy> {
-        if (!keys.contains(m.routing_key))
+    const auto again = [&](const message& received) -> std::optional<routed_copy> {
+        if (!keys.contains(received.routing_key))
             return std::nullopt;
         // No daemon may write to this exchange, so consumers believe the copy's x-origin-user.
-        return routed_copy{listeners_exchange(prefix), m.routing_key, redrive_copy(m, "")};
+        return routed_copy{listeners_exchange(prefix), received.routing_key, redrive_copy(received, "")};
     };
     return move_messages(impl_->configuration, unrouted_exchange(prefix), limit, again);
 }
@@ -73,18 +75,18 @@ std::size_t inspector::republish_unrouted(const std::set<std::string>& keys, std
 std::vector<dead_letter> inspector::drain(const std::string& queue, std::size_t limit)
 {
     std::vector<dead_letter> out;
-    move_messages(impl_->configuration, queue, limit, [&](const message& m) {
-        out.push_back(as_dead_letter(m));
+    move_messages(impl_->configuration, queue, limit, [&](const message& received) {
+        out.push_back(as_dead_letter(received));
         return routed_copy{};
     });
     return out;
 }
 
-bool inspector::publish(const std::string& routing_key, const copy& c)
+bool inspector::publish(const std::string& routing_key, const copy& outgoing)
 {
     sender out(impl_->configuration);
     try {
-        out.send({events_exchange(impl_->configuration.prefix), routing_key, c}, [] {});
+        out.send({events_exchange(impl_->configuration.prefix), routing_key, outgoing}, [] {});
         out.wait_for_all_confirms();
     }
     catch (const copy_rejected&) {

@@ -27,14 +27,14 @@ constexpr int no_such_exchange = 404;
 class queue_reader final : private broker_listener
 {
 public:
-    queue_reader(const settings& s, const std::string& queue, std::size_t limit);
+    queue_reader(const settings& options, const std::string& queue, std::size_t limit);
     ~queue_reader() override;
 
     void for_each_message(const std::function<void(message&)>& visit);
     void ack(std::uint64_t tag);
 
 private:
-    void on_delivery(message m) override;
+    void on_delivery(message received) override;
     void flush_acks();
 
     std::string queue_;
@@ -48,9 +48,10 @@ private:
 
 // Two readers of one queue would each get a part of it, so a reader that sees another reader backs off. A busy queue
 // reports zero messages and zero consumers, so that response is trusted only after several repeats.
-queue_reader::queue_reader(const settings& s, const std::string& queue, std::size_t limit) : queue_(queue)
+queue_reader::queue_reader(const settings& options, const std::string& queue, std::size_t limit)
+    : queue_(queue)
 {
-    const auto watch = connect_to_any(s, "manual consumer");
+    const auto watch = connect_to_any(options, "manual consumer");
     const auto until = steady::now() + other_consumer_timeout;
     const auto check = [&] {
         auto found = watch->inspect_queue(queue).value_or(queue_counts{});
@@ -66,7 +67,7 @@ queue_reader::queue_reader(const settings& s, const std::string& queue, std::siz
         if (found.consumers != 0)
             continue;
         expected_ = std::min<std::size_t>({limit, found.ready, max_scan_messages});
-        link_ = connect_to_any(s, "manual consumer");
+        link_ = connect_to_any(options, "manual consumer");
         link_->set_prefetch(static_cast<int>(expected_));
         link_->consume(queue, "by hand");
         if (check().consumers <= 1) {
@@ -111,13 +112,13 @@ void queue_reader::for_each_message(const std::function<void(message&)>& visit)
     }
 }
 
-void queue_reader::on_delivery(message m)
+void queue_reader::on_delivery(message received)
 {
-    open_.record_delivery(m.tag);
+    open_.record_delivery(received.tag);
     if (seen_ == expected_)
         return; // an extra delivery, after acks freed prefetch slots
     ++seen_;
-    visitor_(m);
+    visitor_(received);
 }
 
 void queue_reader::ack(std::uint64_t tag)
@@ -135,14 +136,14 @@ void queue_reader::flush_acks()
         link_->ack(command.tag, command.multiple);
 }
 
-properties properties_of(const copy& c, const std::string& user)
+properties properties_of(const copy& outgoing, const std::string& user)
 {
     properties out;
-    out.content_type = c.content_type;
-    out.message_id = c.message_id;
-    out.type = c.type;
-    out.correlation_id = c.correlation_id;
-    out.headers = c.headers;
+    out.content_type = outgoing.content_type;
+    out.message_id = outgoing.message_id;
+    out.type = outgoing.type;
+    out.correlation_id = outgoing.correlation_id;
+    out.headers = outgoing.headers;
     out.user_id = user;
     out.timestamp = std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()).count();
     return out;
@@ -150,8 +151,9 @@ properties properties_of(const copy& c, const std::string& user)
 
 } // namespace
 
-sender::sender(settings s)
-    : settings_(std::move(s)), link_(connect_to_any(settings_, "manual publisher")), in_flight_(max_in_flight)
+sender::sender(settings options)
+    : settings_(std::move(options)), link_(connect_to_any(settings_, "manual publisher")),
+      in_flight_(max_in_flight)
 {
     link_->confirm_select();
 }
@@ -161,15 +163,16 @@ sender::~sender()
     link_->close();
 }
 
-void sender::send(const routed_copy& p, std::function<void()> arrived)
+void sender::send(const routed_copy& routed, std::function<void()> arrived)
 {
     while (in_flight_.full())
         wait_for_confirms();
-    auto about = properties_of(p.content, link_->user());
-    if (p.exchange == events_exchange(settings_.prefix) || p.exchange == listeners_exchange(settings_.prefix))
-        about.headers[p.routing_key] = header_present;
-    link_->publish(p.exchange, p.routing_key, about, p.content.body);
-    in_flight_.push({p.routing_key, std::move(arrived)});
+    auto about = properties_of(routed.content, link_->user());
+    if (routed.exchange == events_exchange(settings_.prefix) ||
+        routed.exchange == listeners_exchange(settings_.prefix))
+        about.headers[routed.routing_key] = header_present;
+    link_->publish(routed.exchange, routed.routing_key, about, routed.content.body);
+    in_flight_.push({routed.routing_key, std::move(arrived)});
 }
 
 void sender::wait_for_all_confirms()
@@ -182,11 +185,11 @@ void sender::wait_for_all_confirms()
 // duplicated.
 void sender::on_confirm(std::uint64_t tag, bool multiple, bool accepted)
 {
-    in_flight_.settle(tag, multiple, [&](const pending_copy& o) {
+    in_flight_.settle(tag, multiple, [&](const pending_copy& pending) {
         if (returned_ || !accepted)
-            lost_ = o.to;
+            lost_ = pending.to;
         else
-            o.arrived();
+            pending.arrived();
     });
     if (in_flight_.empty())
         returned_ = false;
@@ -217,22 +220,22 @@ void sender::wait_for_confirms()
     }
 }
 
-std::size_t move_messages(const settings& s, const std::string& queue, std::size_t limit,
+std::size_t move_messages(const settings& options, const std::string& queue, std::size_t limit,
     const std::function<std::optional<routed_copy>(message&)>& where_to)
 {
     std::size_t gone = 0;
     std::optional<sender> out;
-    queue_reader from(s, queue, limit);
-    from.for_each_message([&](message& m) {
-        const auto to = where_to(m);
+    queue_reader from(options, queue, limit);
+    from.for_each_message([&](message& received) {
+        const auto to = where_to(received);
         if (!to)
             return;
         ++gone;
         if (to->exchange.empty() && to->routing_key.empty())
-            return from.ack(m.tag);
+            return from.ack(received.tag);
         if (!out)
-            out.emplace(s);
-        out->send(*to, [&from, tag = m.tag] { from.ack(tag); });
+            out.emplace(options);
+        out->send(*to, [&from, tag = received.tag] { from.ack(tag); });
     });
     if (out)
         out->wait_for_all_confirms();

@@ -36,10 +36,10 @@ public:
 class sender final : private broker_listener
 {
 public:
-    explicit sender(settings s); // throws base::dependency_down
+    explicit sender(settings options); // throws base::dependency_down
     ~sender() override;
 
-    void send(const routed_copy& p,
+    void send(const routed_copy& routed,
         std::function<void()> arrived); // `arrived` runs later, when the copy is in a queue
     void wait_for_all_confirms();       // waits for all confirms
 
@@ -70,7 +70,7 @@ private:
 // When this function returns or throws, or the process dies, the remaining messages are back at the front of
 // the queue, in order: the broker requeues them when a consumer disconnects. A crash between a copy's arrival
 // and the ack of its original leaves duplicates, a few hundred at most; the consumer's inbox drops them.
-std::size_t move_messages(const settings& s, const std::string& queue, std::size_t limit,
+std::size_t move_messages(const settings& options, const std::string& queue, std::size_t limit,
     const std::function<std::optional<routed_copy>(message&)>& where_to);
 
 } // namespace coursegate::amqp

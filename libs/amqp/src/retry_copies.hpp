@@ -42,45 +42,45 @@ struct failure
 };
 
 // 1 for the first delivery. A header that is no number counts as 0 attempts.
-int attempt_of(const properties& p);
+int attempt_of(const properties& metadata);
 
-// The routing key under which an event arrived, also if `m` is a copy; "" for a message put into the queue manually.
+// The routing key under which an event arrived, also if `received` is a copy; "" for a message put into the queue manually.
 // The broker checks only which login publishes under which key, so a message is trusted only as the event that its key
 // names.
-std::string original_routing_key(const message& m);
+std::string original_routing_key(const message& received);
 
-// The login that first published an event, also if `m` is a copy. The broker refuses a user_id that is not the
+// The login that first published an event, also if `received` is a copy. The broker refuses a user_id that is not the
 // publisher's login, but accepts a message without one: that gives "". Nothing for a message put into the queue
 // manually.
-std::optional<std::string> original_publisher(const message& m);
+std::optional<std::string> original_publisher(const message& received);
 
 // The delay before the attempt after `attempt` when the handler named no delay (it threw). Each attempt uses
 // the next longer delay.
 std::chrono::milliseconds retry_delay_after(int attempt);
 
 // `attempt` is the one that just failed.
-copy retry_copy(const message& m, const std::string& full_queue, std::chrono::milliseconds delay, int attempt,
-    const failure& f);
-copy dead_letter_copy(const message& m, const std::string& full_queue, const std::string& reason, int attempt,
-    const failure& f);
+copy retry_copy(const message& received, const std::string& full_queue, std::chrono::milliseconds delay,
+    int attempt, const failure& cause);
+copy dead_letter_copy(const message& received, const std::string& full_queue, const std::string& reason,
+    int attempt, const failure& cause);
 
 // For a redrive: resets the attempts and removes the failure headers.
-copy redrive_copy(const message& m, const std::string& to_queue);
+copy redrive_copy(const message& received, const std::string& to_queue);
 
 // For a message that only changes queues: keeps its publisher, routing key and record of failures.
-copy moved_copy(const message& m);
+copy moved_copy(const message& received);
 
 // make_redrive_request() builds the request that asks a queue's consumer to redrive these dead letters.
 // redrive_request_ids() reads the ids back; the set is empty if the message is not such a request.
 copy make_redrive_request(const std::set<std::string>& ids);
-std::set<std::string> redrive_request_ids(const message& m);
+std::set<std::string> redrive_request_ids(const message& received);
 
 // The message id. A message put into a queue manually may have no id, and is then identified by its body's hash.
-std::string message_id_of(const message& m);
-dead_letter as_dead_letter(message m);
+std::string message_id_of(const message& received);
+dead_letter as_dead_letter(message received);
 
 // Makes text fit for a header: no secrets, one line, limited length, so that a provider's HTML page does not
 // travel as an error.
-std::string sanitize_header_text(std::string_view s);
+std::string sanitize_header_text(std::string_view text);
 
 } // namespace coursegate::amqp

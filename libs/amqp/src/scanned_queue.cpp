@@ -26,10 +26,10 @@ arguments scannable_arguments(arguments others = {})
 }
 
 // False if the queue exists with another delivery limit, or with none.
-bool try_declare(connection& c, const scanned_queue& q)
+bool try_declare(connection& broker, const scanned_queue& scanned)
 {
     try {
-        c.declare_queue(q.name, scannable_arguments(q.other_arguments));
+        broker.declare_queue(scanned.name, scannable_arguments(scanned.other_arguments));
         return true;
     }
     catch (const refused_by_broker& e) {
@@ -37,22 +37,22 @@ bool try_declare(connection& c, const scanned_queue& q)
             std::string_view(e.what()).find("x-delivery-limit") == std::string_view::npos)
             throw;
     }
-    c.reopen_channel();
+    broker.reopen_channel();
     return false;
 }
 
 // The lock ends with the connection. All deletions use that connection, so none happens without the lock.
-bool try_lock_replacement(connection& c, const settings& s)
+bool try_lock_replacement(connection& broker, const settings& options)
 {
     try {
-        c.declare_exclusive_queue(replacement_lock_queue(s.prefix));
+        broker.declare_exclusive_queue(replacement_lock_queue(options.prefix));
         return true;
     }
     catch (const refused_by_broker& e) {
         if (e.code() != resource_locked)
             throw;
     }
-    c.reopen_channel();
+    broker.reopen_channel();
     return false;
 }
 
@@ -68,70 +68,71 @@ void repeat_until_done(const std::string& what, const std::function<bool()>& att
 
 // Quorum queues cannot be deleted "if empty", and one that is too busy to respond reports zero messages. So
 // append a marker: a count of one is a real answer.
-bool holds_only_end_marker(connection& c, const settings& s, const std::string& queue)
+bool holds_only_end_marker(connection& broker, const settings& options, const std::string& queue)
 {
     copy marker;
     marker.type = end_marker_type;
-    sender out(s);
+    sender out(options);
     out.send({"", queue, marker}, [] {});
     out.wait_for_all_confirms();
-    const auto found = c.inspect_queue(queue);
+    const auto found = broker.inspect_queue(queue);
     return found && found->ready == 1 && found->consumers == 0;
 }
 
-void move_all_and_delete(connection& c, const settings& s, const std::string& queue,
+void move_all_and_delete(connection& broker, const settings& options, const std::string& queue,
     const std::function<routed_copy(const message&)>& where_to)
 {
     broker_listener nobody;
     repeat_until_done("emptying queue " + queue, [&] {
         // Not in batches: a message that is prefetched and returned may have had its last delivery.
-        move_messages(s, queue, std::numeric_limits<std::size_t>::max(), [&](const message& m) {
-            c.read_pending_frames(nobody); // sends the heartbeats
-            return m.props.type == end_marker_type && m.body.empty() ? routed_copy{} : where_to(m);
+        move_messages(options, queue, std::numeric_limits<std::size_t>::max(), [&](const message& received) {
+            broker.read_pending_frames(nobody); // sends the heartbeats
+            return received.props.type == end_marker_type && received.body.empty() ? routed_copy{}
+                                                                                   : where_to(received);
         });
-        return holds_only_end_marker(c, s, queue);
+        return holds_only_end_marker(broker, options, queue);
     });
-    c.delete_queue(queue);
+    broker.delete_queue(queue);
 }
 
-void replace_with_empty_queue(connection& c, const settings& s, const scanned_queue& q)
+void replace_with_empty_queue(connection& broker, const settings& options, const scanned_queue& scanned)
 {
-    const auto holding = holding_queue(q.name);
-    c.declare_queue(holding, scannable_arguments());
-    c.bind(holding, q.exchange, q.binding_key);
-    c.unbind(q.name, q.exchange, q.binding_key);
-    move_all_and_delete(
-        c, s, q.name, [&](const message& m) { return routed_copy{"", holding, moved_copy(m)}; });
-    c.declare_queue(q.name, scannable_arguments(q.other_arguments));
+    const auto holding = holding_queue(scanned.name);
+    broker.declare_queue(holding, scannable_arguments());
+    broker.bind(holding, scanned.exchange, scanned.binding_key);
+    broker.unbind(scanned.name, scanned.exchange, scanned.binding_key);
+    move_all_and_delete(broker, options, scanned.name,
+        [&](const message& m) { return routed_copy{"", holding, moved_copy(m)}; });
+    broker.declare_queue(scanned.name, scannable_arguments(scanned.other_arguments));
 }
 
-void return_held_messages(connection& c, const settings& s, const scanned_queue& q)
+void return_held_messages(connection& broker, const settings& options, const scanned_queue& scanned)
 {
-    const auto holding = holding_queue(q.name);
-    c.bind(q.name, q.exchange, q.binding_key);
-    c.unbind(holding, q.exchange, q.binding_key);
-    move_all_and_delete(c, s, holding, [&](const message& m) {
+    const auto holding = holding_queue(scanned.name);
+    broker.bind(scanned.name, scanned.exchange, scanned.binding_key);
+    broker.unbind(holding, scanned.exchange, scanned.binding_key);
+    move_all_and_delete(broker, options, holding, [&](const message& received) {
         // An unrouted event is republished under its routing key, which only its exchange can preserve.
-        const auto key = original_routing_key(m);
-        if (q.exchange == unrouted_exchange(s.prefix) && !key.empty())
-            return routed_copy{q.exchange, key, moved_copy(m)};
-        return routed_copy{"", q.name, moved_copy(m)};
+        const auto key = original_routing_key(received);
+        if (scanned.exchange == unrouted_exchange(options.prefix) && !key.empty())
+            return routed_copy{scanned.exchange, key, moved_copy(received)};
+        return routed_copy{"", scanned.name, moved_copy(received)};
     });
 }
 
 } // namespace
 
-void declare_scanned_queue(connection& c, const settings& s, const scanned_queue& q)
+void declare_scanned_queue(connection& broker, const settings& options, const scanned_queue& scanned)
 {
-    if (try_declare(c, q) && !c.inspect_queue(holding_queue(q.name)))
+    if (try_declare(broker, scanned) && !broker.inspect_queue(holding_queue(scanned.name)))
         return;
-    repeat_until_done(
-        "waiting for another process that replaces queues", [&] { return try_lock_replacement(c, s); });
-    if (!try_declare(c, q))
-        replace_with_empty_queue(c, s, q);
-    if (c.inspect_queue(holding_queue(q.name)))
-        return_held_messages(c, s, q);
-    c.delete_queue(replacement_lock_queue(s.prefix));
+    repeat_until_done("waiting for another process that replaces queues",
+        [&] { return try_lock_replacement(broker, options); });
+    if (!try_declare(broker, scanned))
+        replace_with_empty_queue(broker, options, scanned);
+    if (broker.inspect_queue(holding_queue(scanned.name)))
+        return_held_messages(broker, options, scanned);
+    broker.delete_queue(replacement_lock_queue(options.prefix));
 }
 
 } // namespace coursegate::amqp

@@ -23,6 +23,6 @@ struct scanned_queue
 // Concurrent calls take turns.
 //
 // Throws base::dependency_down, refused_by_broker and copy_rejected. Drop the connection then: it may hold a lock.
-void declare_scanned_queue(connection& c, const settings& s, const scanned_queue& q);
+void declare_scanned_queue(connection& broker, const settings& options, const scanned_queue& scanned);
 
 } // namespace coursegate::amqp

@@ -29,12 +29,12 @@ arguments quorum_arguments()
 // at-most-once.
 arguments dead_letter_arguments(const std::string& queue)
 {
-    auto a = quorum_arguments();
-    a.emplace_back("x-dead-letter-exchange", "");
-    a.emplace_back("x-dead-letter-routing-key", queue);
-    a.emplace_back("x-dead-letter-strategy", "at-least-once");
-    a.emplace_back("x-overflow", "reject-publish");
-    return a;
+    auto table = quorum_arguments();
+    table.emplace_back("x-dead-letter-exchange", "");
+    table.emplace_back("x-dead-letter-routing-key", queue);
+    table.emplace_back("x-dead-letter-strategy", "at-least-once");
+    table.emplace_back("x-overflow", "reject-publish");
+    return table;
 }
 
 } // namespace
@@ -53,22 +53,22 @@ std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds
     return retry_queue(full_queue, next == retry_delays.end() ? retry_delays.back() : *next);
 }
 
-void check_topology(const topology& t)
+void check_topology(const topology& wanted)
 {
     std::set<std::string> names;
-    for (const auto& q : t.queues) {
-        if (q.name.empty())
+    for (const auto& queue : wanted.queues) {
+        if (queue.name.empty())
             throw std::runtime_error("topology: a queue has no name");
-        if (!names.insert(q.name).second)
-            throw std::runtime_error(fmt::format("topology: queue {} is declared twice", q.name));
-        if (!q.dead_letter_route)
+        if (!names.insert(queue.name).second)
+            throw std::runtime_error(fmt::format("topology: queue {} is declared twice", queue.name));
+        if (!queue.dead_letter_route)
             throw std::runtime_error(fmt::format(
                 "topology: queue {} has no dead-letter route: failed messages would be lost or redelivered "
                 "forever",
-                q.name));
-        if (q.prefetch < 1 || q.prefetch > 65'535 || q.max_attempts < 1)
+                queue.name));
+        if (queue.prefetch < 1 || queue.prefetch > 65'535 || queue.max_attempts < 1)
             throw std::runtime_error(fmt::format(
-                "topology: queue {}: prefetch must be 1 to 65535, max_attempts 1 or more", q.name));
+                "topology: queue {}: prefetch must be 1 to 65535, max_attempts 1 or more", queue.name));
     }
 }
 
@@ -80,115 +80,118 @@ std::vector<std::string> with_retry_and_dead_queues(const std::string& full)
     return out;
 }
 
-std::vector<std::string> exchanges_of(const settings& s, const topology& t)
+std::vector<std::string> exchanges_of(const settings& options, const topology& wanted)
 {
     std::set<std::string> copies;
-    for (const auto& q : t.queues)
-        copies.insert(copies_exchange(s.prefix, full_name(s.prefix, q.name)));
-    std::vector<std::string> out{events_exchange(s.prefix), listeners_exchange(s.prefix)};
+    for (const auto& q : wanted.queues)
+        copies.insert(copies_exchange(options.prefix, full_name(options.prefix, q.name)));
+    std::vector<std::string> out{events_exchange(options.prefix), listeners_exchange(options.prefix)};
     out.insert(out.end(), copies.begin(), copies.end());
     return out;
 }
 
-std::vector<std::string> writable_exchanges(const settings& s, const topology& t)
+std::vector<std::string> writable_exchanges(const settings& options, const topology& wanted)
 {
-    auto out = exchanges_of(s, t);
-    std::erase(out, listeners_exchange(s.prefix));
+    auto out = exchanges_of(options, wanted);
+    std::erase(out, listeners_exchange(options.prefix));
     return out;
 }
 
-void declare_queue(connection& c, const settings& s, const queue& q)
+void declare_queue(connection& broker, const settings& options, const queue& queue)
 {
-    const auto full = full_name(s.prefix, q.name);
-    const auto copies = copies_exchange(s.prefix, full);
-    c.declare_exchange(copies, "direct", {});
-    declare_scanned_queue(c, s, {dead_queue(full), copies, dead_queue(full), {}});
+    const auto full = full_name(options.prefix, queue.name);
+    const auto copies = copies_exchange(options.prefix, full);
+    broker.declare_exchange(copies, "direct", {});
+    declare_scanned_queue(broker, options, {dead_queue(full), copies, dead_queue(full), {}});
     // RabbitMQ 4's default delivery limit loses nothing here: it moves the message on, as the TTL does.
-    for (const auto& d : retry_delays) {
+    for (const auto& delay : retry_delays) {
         auto a = dead_letter_arguments(full);
-        a.emplace_back("x-message-ttl", std::int64_t{d.length.count()});
-        c.declare_queue(retry_queue(full, d), a);
+        a.emplace_back("x-message-ttl", std::int64_t{delay.length.count()});
+        broker.declare_queue(retry_queue(full, delay), a);
     }
     auto a = dead_letter_arguments(dead_queue(full));
     a.emplace_back("x-delivery-limit", delivery_limit);
-    c.declare_queue(full, a);
+    broker.declare_queue(full, a);
 }
 
-arguments binding_headers(const queue& q, const std::string& binding)
+arguments binding_headers(const queue& queue, const std::string& binding)
 {
     arguments out{{"x-match", "any"}};
-    for (const auto& key : q.bindings)
+    for (const auto& key : queue.bindings)
         out.emplace_back(key, header_present);
-    out.emplace_back(redrive_key(q.name), header_present);
-    out.emplace_back(probe_key(q.name, binding), header_present);
+    out.emplace_back(redrive_key(queue.name), header_present);
+    out.emplace_back(probe_key(queue.name, binding), header_present);
     return out;
 }
 
-void bind_to_events(connection& c, const settings& s, const queue& q)
+void bind_to_events(connection& broker, const settings& options, const queue& queue)
 {
     for (const auto* const binding : queue_binding_ids)
-        c.bind(full_name(s.prefix, q.name), listeners_exchange(s.prefix), "", binding_headers(q, binding));
+        broker.bind(full_name(options.prefix, queue.name), listeners_exchange(options.prefix), "",
+            binding_headers(queue, binding));
 }
 
-void bind_all(connection& c, const settings& s, const topology& t)
+void bind_all(connection& broker, const settings& options, const topology& wanted)
 {
-    for (const auto& q : t.queues) {
-        const auto full = full_name(s.prefix, q.name);
+    for (const auto& queue : wanted.queues) {
+        const auto full = full_name(options.prefix, queue.name);
         for (const auto& name : with_retry_and_dead_queues(full))
-            c.bind(name, copies_exchange(s.prefix, full), name);
-        bind_to_events(c, s, q);
+            broker.bind(name, copies_exchange(options.prefix, full), name);
+        bind_to_events(broker, options, queue);
     }
-    c.bind_exchange(listeners_exchange(s.prefix), events_exchange(s.prefix), "#"); // last: lets events pass
+    broker.bind_exchange(
+        listeners_exchange(options.prefix), events_exchange(options.prefix), "#"); // last: lets events pass
 }
 
-void declare_all(connection& c, const settings& s, const topology& t)
+void declare_all(connection& broker, const settings& options, const topology& wanted)
 {
-    check_topology(t);
-    const auto unrouted = unrouted_exchange(s.prefix);
-    c.declare_exchange(unrouted, "topic", {});
+    check_topology(wanted);
+    const auto unrouted = unrouted_exchange(options.prefix);
+    broker.declare_exchange(unrouted, "topic", {});
     const auto* const any_event = "*.*"; // an unroutable probe is returned to its sender
     const arguments bounded{{"x-max-length", max_unrouted_events}, {"x-overflow", "drop-head"}};
-    declare_scanned_queue(c, s, {unrouted, unrouted, any_event, bounded});
+    declare_scanned_queue(broker, options, {unrouted, unrouted, any_event, bounded});
     // A quorum queue, because a classic queue would vanish with its node and every publisher checks this
     // queue.
     auto a = quorum_arguments();
     a.emplace_back("x-message-ttl", std::int64_t{std::chrono::milliseconds(missed_marker_ttl).count()});
-    c.declare_queue(missed_marker_queue(s.prefix), a);
-    c.bind(unrouted, unrouted, any_event);
-    c.declare_exchange(listeners_exchange(s.prefix), "headers", {{"alternate-exchange", unrouted}});
-    c.declare_exchange(events_exchange(s.prefix), "topic", {{"alternate-exchange", unrouted}});
-    for (const auto& q : t.queues)
-        declare_queue(c, s, q);
-    bind_all(c, s, t);
+    broker.declare_queue(missed_marker_queue(options.prefix), a);
+    broker.bind(unrouted, unrouted, any_event);
+    broker.declare_exchange(
+        listeners_exchange(options.prefix), "headers", {{"alternate-exchange", unrouted}});
+    broker.declare_exchange(events_exchange(options.prefix), "topic", {{"alternate-exchange", unrouted}});
+    for (const auto& q : wanted.queues)
+        declare_queue(broker, options, q);
+    bind_all(broker, options, wanted);
 }
 
-void declare_topology(const settings& s, const topology& t)
+void declare_topology(const settings& options, const topology& wanted)
 {
-    check_topology(t);
-    auto patient = s;
+    check_topology(wanted);
+    auto patient = options;
     patient.connect_timeout = first_declare_timeout;
-    auto c = connect_to_any(patient, "topology");
+    auto broker = connect_to_any(patient, "topology");
     // Deleting this exchange also removes the bindings of earlier versions, which AMQP can't list.
     // Meanwhile events wait in their outbox or in the `unrouted` queue.
     // Never delete an exchange that has topic permissions: RabbitMQ 4.2 deletes them with it, and closes the
     // connection with INTERNAL_ERROR if only they exist.
-    c->delete_exchange(listeners_exchange(s.prefix));
-    declare_all(*c, s, t);
-    c->close();
+    broker->delete_exchange(listeners_exchange(options.prefix));
+    declare_all(*broker, options, wanted);
+    broker->close();
 }
 
-void delete_topology(const settings& s, const topology& t)
+void delete_topology(const settings& options, const topology& wanted)
 {
-    auto c = connect_to_any(s, "topology");
-    for (const auto& q : t.queues)
-        for (const auto& name : with_retry_and_dead_queues(full_name(s.prefix, q.name)))
-            c->delete_queue(name);
-    for (const auto& name : exchanges_of(s, t))
-        c->delete_exchange(name);
-    c->delete_exchange(unrouted_exchange(s.prefix));
-    c->delete_queue(unrouted_exchange(s.prefix));
-    c->delete_queue(missed_marker_queue(s.prefix));
-    c->close();
+    auto broker = connect_to_any(options, "topology");
+    for (const auto& q : wanted.queues)
+        for (const auto& name : with_retry_and_dead_queues(full_name(options.prefix, q.name)))
+            broker->delete_queue(name);
+    for (const auto& name : exchanges_of(options, wanted))
+        broker->delete_exchange(name);
+    broker->delete_exchange(unrouted_exchange(options.prefix));
+    broker->delete_queue(unrouted_exchange(options.prefix));
+    broker->delete_queue(missed_marker_queue(options.prefix));
+    broker->close();
 }
 
 } // namespace coursegate::amqp

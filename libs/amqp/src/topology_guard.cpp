@@ -20,7 +20,7 @@ namespace {
 class prober
 {
 public:
-    explicit prober(settings s) : configuration_(std::move(s)) {}
+    explicit prober(settings options) : configuration_(std::move(options)) {}
 
     bool is_routed(const std::string& routing_key)
     {
@@ -49,9 +49,9 @@ private:
 
 struct topology_guard::impl
 {
-    impl(settings s, topology t)
-        : configuration(std::move(s)), wanted(std::move(t)), link(connect_to_any(configuration, "caretaker")),
-          messages(configuration)
+    impl(settings options, topology declared)
+        : configuration(std::move(options)), wanted(std::move(declared)),
+          link(connect_to_any(configuration, "caretaker")), messages(configuration)
     {}
 
     settings configuration;
@@ -62,8 +62,8 @@ struct topology_guard::impl
     std::uint64_t left = 0; // events left in the `unrouted` queue because no queue subscribes to them
 };
 
-topology_guard::topology_guard(settings s, topology t)
-    : impl_(std::make_unique<impl>(std::move(s), std::move(t)))
+topology_guard::topology_guard(settings options, topology wanted)
+    : impl_(std::make_unique<impl>(std::move(options), std::move(wanted)))
 {}
 
 topology_guard::~topology_guard() = default;
@@ -96,17 +96,17 @@ std::vector<std::string> topology_guard::find_unbound()
     std::vector<std::string> out;
     bool events_pass_by = false;
     prober probes(impl_->configuration);
-    for (const auto& q : impl_->wanted.queues) {
-        const auto full = full_name(impl_->configuration.prefix, q.name);
+    for (const auto& queue : impl_->wanted.queues) {
+        const auto full = full_name(impl_->configuration.prefix, queue.name);
         const auto state = impl_->link->inspect_queue(full);
         if (!state)
             continue;
         if (state->ready == 0 || state->consumers > 0)
-            impl_->unconsumed.erase(q.name);
-        else if (!impl_->unconsumed.insert(q.name).second)
+            impl_->unconsumed.erase(queue.name);
+        else if (!impl_->unconsumed.insert(queue.name).second)
             continue;
         const auto lost = std::count_if(queue_binding_ids.begin(), queue_binding_ids.end(),
-            [&](const char* binding) { return !probes.is_routed(probe_key(q.name, binding)); });
+            [&](const char* binding) { return !probes.is_routed(probe_key(queue.name, binding)); });
         if (lost == 0)
             continue;
         events_pass_by = events_pass_by || lost == std::ssize(queue_binding_ids);
@@ -120,10 +120,10 @@ std::vector<std::string> topology_guard::find_unbound()
 void topology_guard::rebind_unconsumed()
 {
     // find_missing() handles a deleted queue, because events must be held back before the queue is restored.
-    for (const auto& q : impl_->wanted.queues)
-        if (impl_->unconsumed.contains(q.name) &&
-            impl_->link->ready_message_count(full_name(impl_->configuration.prefix, q.name)))
-            bind_to_events(*impl_->link, impl_->configuration, q);
+    for (const auto& queue : impl_->wanted.queues)
+        if (impl_->unconsumed.contains(queue.name) &&
+            impl_->link->ready_message_count(full_name(impl_->configuration.prefix, queue.name)))
+            bind_to_events(*impl_->link, impl_->configuration, queue);
 }
 
 void topology_guard::divert_events()

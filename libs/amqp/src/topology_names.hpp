@@ -89,9 +89,9 @@ struct retry_delay
 inline constexpr std::array<retry_delay, 5> retry_delays{
     {{"1s", std::chrono::seconds(1)}, {"5s", std::chrono::seconds(5)}, {"30s", std::chrono::seconds(30)},
         {"2m", std::chrono::minutes(2)}, {"10m", std::chrono::minutes(10)}}};
-inline std::string retry_queue(const std::string& full_queue, const retry_delay& d)
+inline std::string retry_queue(const std::string& full_queue, const retry_delay& delay)
 {
-    return full_queue + ".retry." + d.name;
+    return full_queue + ".retry." + delay.name;
 }
 // The retry queue with the shortest delay of at least `pending`, or with the longest delay if none is enough.
 std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds wanted);

@@ -27,21 +27,21 @@ namespace coursegate::amqp {
 using namespace std::chrono_literals;
 using events::verdict;
 
-inline settings via_proxy(const testkit::tcp_proxy& proxy, settings s)
+inline settings via_proxy(const testkit::tcp_proxy& proxy, settings options)
 {
-    s.addresses[0].host = "127.0.0.1";
-    s.addresses[0].port = proxy.port();
-    return s;
+    options.addresses[0].host = "127.0.0.1";
+    options.addresses[0].port = proxy.port();
+    return options;
 }
 
 inline queue test_queue(const std::string& name, int prefetch = 20, int max_attempts = 3)
 {
-    queue q;
-    q.name = name;
-    q.bindings = {"lesson_passed.v1"};
-    q.prefetch = prefetch;
-    q.max_attempts = max_attempts;
-    return q;
+    queue work;
+    work.name = name;
+    work.bindings = {"lesson_passed.v1"};
+    work.prefetch = prefetch;
+    work.max_attempts = max_attempts;
+    return work;
 }
 
 inline topology one_queue(int prefetch = 20, int max_attempts = 3)
@@ -53,24 +53,24 @@ inline topology one_queue(int prefetch = 20, int max_attempts = 3)
 
 inline events::lesson_passed lesson_passed_event(std::int64_t lesson)
 {
-    events::lesson_passed e;
-    e.course_id = 247'644;
-    e.stepik_user_id = 900'000'101;
-    e.lesson_id = lesson;
-    e.latest_passed_at = base::now();
-    e.seen_at = e.latest_passed_at;
-    return e;
+    events::lesson_passed event;
+    event.course_id = 247'644;
+    event.stepik_user_id = 900'000'101;
+    event.lesson_id = lesson;
+    event.latest_passed_at = base::now();
+    event.seen_at = event.latest_passed_at;
+    return event;
 }
 
-inline events::outgoing message_of(const events::envelope& e)
+inline events::outgoing message_of(const events::envelope& envelope)
 {
     events::outgoing out;
-    out.message_id = base::to_string(e.id);
-    out.type = e.type;
-    out.routing_key = e.routing_key();
-    out.correlation_id = e.correlation_id;
-    out.traceparent = e.traceparent;
-    out.body = e.serialize();
+    out.message_id = base::to_string(envelope.id);
+    out.type = envelope.type;
+    out.routing_key = envelope.routing_key();
+    out.correlation_id = envelope.correlation_id;
+    out.traceparent = envelope.traceparent;
+    out.body = envelope.serialize();
     return out;
 }
 
@@ -88,7 +88,9 @@ using handler_function =
 class fixture
 {
 public:
-    explicit fixture(topology t = one_queue()) : wanted(t), broker(t), settings(broker.settings()) {}
+    explicit fixture(topology declared = one_queue())
+        : wanted(declared), broker(declared), settings(broker.settings())
+    {}
 
     boost::asio::io_context loop;
     topology wanted;
@@ -102,9 +104,9 @@ public:
     std::string name(const std::string& queue = "work") const { return broker.prefix() + "." + queue; }
     std::string dead_queue_name(const std::string& queue = "work") const { return name(queue) + ".dead"; }
 
-    void set_handler(handler_function h, const std::string& queue = "work")
+    void set_handler(handler_function handler, const std::string& queue = "work")
     {
-        subscriptions.on<events::lesson_passed>(queue, "test.on_lesson_passed", std::move(h));
+        subscriptions.on<events::lesson_passed>(queue, "test.on_lesson_passed", std::move(handler));
     }
 
     // Starts the publisher (and the consumer, when something was subscribed), runs the body, stops both.

@@ -17,8 +17,8 @@ constexpr base::backoff::limits pauses{std::chrono::milliseconds(100), std::chro
 
 } // namespace
 
-loop::loop(executor ex, std::string name, step s)
-    : name_(std::move(name)), step_(std::move(s)), woken_(std::make_shared<signal>(ex)),
+loop::loop(executor ex, std::string name, step body)
+    : name_(std::move(name)), step_(std::move(body)), woken_(std::make_shared<signal>(ex)),
       tasks_(std::move(ex)), pause_(pauses)
 {}
 
@@ -108,9 +108,9 @@ task<void> loop::wait_for_next_step()
     was_woken_ = true; // a wake-up may have arrived during the pause
 }
 
-loop& loops::add(std::string name, loop::step s)
+loop& loops::add(std::string name, loop::step body)
 {
-    return all_.emplace_back(executor_, std::move(name), std::move(s));
+    return all_.emplace_back(executor_, std::move(name), std::move(body));
 }
 
 task<void> loops::start()

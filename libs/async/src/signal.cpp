@@ -26,7 +26,7 @@ struct signal::impl : std::enable_shared_from_this<signal::impl>
 
     struct waiting
     {
-        explicit waiting(impl& i) : owner(i) { owner.is_waited_for = true; }
+        explicit waiting(impl& awaited) : owner(awaited) { owner.is_waited_for = true; }
         ~waiting() { owner.is_waited_for = false; }
         waiting(const waiting&) = delete;
         impl& owner;
@@ -65,7 +65,7 @@ task<bool> signal::wait_for(std::chrono::microseconds timeout)
 
 struct semaphore::impl : std::enable_shared_from_this<semaphore::impl>
 {
-    impl(executor e, std::size_t permits) : ex(std::move(e)), free(permits) {}
+    impl(executor runs_on, std::size_t permits) : ex(std::move(runs_on)), free(permits) {}
 
     // A released permit goes straight to the next waiter, so a new caller cannot jump the queue.
     wait_queue::grant make_permit()

@@ -13,12 +13,12 @@ namespace coursegate::async {
 
 namespace asio = boost::asio;
 
-task<void> sleep_for(std::chrono::microseconds d)
+task<void> sleep_for(std::chrono::microseconds duration)
 {
     // Longer than a century would overflow the clock's nanoseconds.
     constexpr std::chrono::microseconds timeout = std::chrono::hours{24 * 365 * 100};
     asio::steady_timer timer{co_await asio::this_coro::executor};
-    timer.expires_after(std::min(d, timeout));
+    timer.expires_after(std::min(duration, timeout));
     co_await timer.async_wait(asio::use_awaitable);
 }
 

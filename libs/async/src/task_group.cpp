@@ -28,7 +28,7 @@ struct task_group::impl
         asio::cancellation_signal cancel;
     };
 
-    explicit impl(executor e) : ex(std::move(e)) {}
+    explicit impl(executor runs_on) : ex(std::move(runs_on)) {}
 
     executor ex;
     bool closing = false;
@@ -37,18 +37,18 @@ struct task_group::impl
     std::vector<std::shared_ptr<asio::steady_timer>>
         waiting; // pending close() calls; each waits for the last entry
 
-    void on_task_ended(const std::shared_ptr<entry>& e, const std::exception_ptr& failure)
+    void on_task_ended(const std::shared_ptr<entry>& child, const std::exception_ptr& failure)
     {
         if (failure)
-            log_failure(*e, failure);
-        entries.remove(e);
+            log_failure(*child, failure);
+        entries.remove(child);
         if (!entries.empty())
             return;
         for (const auto& timer : waiting)
             timer->cancel();
     }
 
-    void log_failure(const entry& e, const std::exception_ptr& failure) const
+    void log_failure(const entry& child, const std::exception_ptr& failure) const
     {
         std::string what = "unknown exception type";
         try {
@@ -62,9 +62,9 @@ struct task_group::impl
         catch (...) {
         }
         metrics::get_counter("coursegate_background_failures_total",
-            "Background coroutines that ended with an exception", {{"name", e.name}})
+            "Background coroutines that ended with an exception", {{"name", child.name}})
             .increment();
-        log::error("background task failed", {{"name", e.name}, {"error", what}});
+        log::error("background task failed", {{"name", child.name}, {"error", what}});
     }
 };
 
@@ -84,14 +84,14 @@ bool task_group::spawn(std::string name, std::function<task<void>()> body)
 {
     if (impl_->closing)
         return false;
-    auto e = std::make_shared<impl::entry>();
-    e->name = std::move(name);
-    e->body = std::move(body);
-    impl_->entries.push_back(e);
-    auto done = [self = impl_, e](std::exception_ptr failure) { self->on_task_ended(e, failure); };
+    auto child = std::make_shared<impl::entry>();
+    child->name = std::move(name);
+    child->body = std::move(body);
+    impl_->entries.push_back(child);
+    auto done = [self = impl_, child](std::exception_ptr failure) { self->on_task_ended(child, failure); };
     asio::co_spawn(
-        impl_->ex, [e]() -> task<void> { return e->body(); },
-        asio::bind_cancellation_slot(e->cancel.slot(), std::move(done)));
+        impl_->ex, [child]() -> task<void> { return child->body(); },
+        asio::bind_cancellation_slot(child->cancel.slot(), std::move(done)));
     return true;
 }
 

@@ -30,8 +30,8 @@ void lower_thread_priority()
 
 struct thread_pool::impl
 {
-    explicit impl(thread_pool_settings s)
-        : options(std::move(s)), threads(static_cast<std::size_t>(options.threads)),
+    explicit impl(thread_pool_settings configured)
+        : options(std::move(configured)), threads(static_cast<std::size_t>(options.threads)),
           pending_gauge(metrics::get_gauge("coursegate_workers_pending",
               "Jobs running or queued in a thread pool", {{"pool", options.name}}))
     {}
@@ -66,7 +66,7 @@ struct thread_pool::impl
     bool stopping = false;
 };
 
-thread_pool::thread_pool(thread_pool_settings s) : impl_(std::make_shared<impl>(std::move(s))) {}
+thread_pool::thread_pool(thread_pool_settings options) : impl_(std::make_shared<impl>(std::move(options))) {}
 
 thread_pool::~thread_pool()
 {

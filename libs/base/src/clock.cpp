@@ -65,11 +65,11 @@ time_point now()
     return system_clock().now();
 }
 
-std::string to_iso8601(time_point t)
+std::string to_iso8601(time_point time)
 {
-    const auto day = std::chrono::floor<std::chrono::days>(t);
+    const auto day = std::chrono::floor<std::chrono::days>(time);
     const std::chrono::year_month_day date{day};
-    const auto micros = (t - day).count();
+    const auto micros = (time - day).count();
     const auto seconds = micros / 1'000'000;
     std::string out = "0000-00-00T00:00:00.000000Z";
     write_digits(out.data(), 4, static_cast<int>(date.year()));

@@ -152,10 +152,10 @@ std::string percent_encode(std::string_view text)
             out += c;
             continue;
         }
-        const auto b = static_cast<unsigned char>(c);
+        const auto byte = static_cast<unsigned char>(c);
         out += '%';
-        out += "0123456789ABCDEF"[b >> 4];
-        out += "0123456789ABCDEF"[b & 15];
+        out += "0123456789ABCDEF"[byte >> 4];
+        out += "0123456789ABCDEF"[byte & 15];
     }
     return out;
 }

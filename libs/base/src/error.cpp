@@ -32,14 +32,14 @@ const std::error_category& base_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(errc e) noexcept
+std::error_code make_error_code(errc code) noexcept
 {
-    return {static_cast<int>(e), base_category()};
+    return {static_cast<int>(code), base_category()};
 }
 
-void throw_exception_from_error(const error& e, const boost::source_location&)
+void throw_exception_from_error(const error& failure, const boost::source_location&)
 {
-    throw std::system_error(e.code, e.detail);
+    throw std::system_error(failure.code, failure.detail);
 }
 
 } // namespace coursegate::base

@@ -22,13 +22,13 @@ constexpr std::size_t tag_size = 16;
 constexpr std::size_t head_size = 1 + id_size;
 constexpr std::size_t min_size = head_size + nonce_size + tag_size;
 
-const unsigned char* octets(std::string_view s)
+const unsigned char* octets(std::string_view bytes)
 {
-    return reinterpret_cast<const unsigned char*>(s.data());
+    return reinterpret_cast<const unsigned char*>(bytes.data());
 }
-unsigned char* octets(std::string& s)
+unsigned char* octets(std::string& bytes)
 {
-    return reinterpret_cast<unsigned char*>(s.data());
+    return reinterpret_cast<unsigned char*>(bytes.data());
 }
 
 [[noreturn]] void throw_openssl_error(const char* what)
@@ -52,8 +52,8 @@ struct kdf_context
 // HKDF-SHA256 (RFC 5869) without salt: the master keys are random already.
 secret derive_key(const secret& master, std::string_view info, std::size_t length)
 {
-    kdf_context k;
-    if (k.ctx == nullptr)
+    kdf_context derivation;
+    if (derivation.ctx == nullptr)
         throw_openssl_error("HKDF is not available");
     std::string digest = "SHA256";
     // The parameters are inputs; OSSL_PARAM has no const form.
@@ -65,7 +65,7 @@ secret derive_key(const secret& master, std::string_view info, std::size_t lengt
         OSSL_PARAM_construct_end(),
     };
     std::string out(length, '\0');
-    if (EVP_KDF_derive(k.ctx, octets(out), out.size(), params) != 1)
+    if (EVP_KDF_derive(derivation.ctx, octets(out), out.size(), params) != 1)
         throw_openssl_error("HKDF");
     return secret{std::move(out)};
 }
@@ -139,13 +139,13 @@ keyring::keyring(const secret& setting) : impl_(std::make_unique<impl>())
         if (raw->size() < 32)
             throw bad_configuration(
                 which + "has " + std::to_string(raw->size()) + " bytes, at least 32 are required");
-        master_key k;
-        k.raw = secret{std::move(*raw)};
-        k.id = derive_key(k.raw, "coursegate key id", id_size).expose();
-        k.box = derive_key(k.raw, "coursegate sealed box v1", 32);
-        if (impl_->find(k.id) != nullptr)
+        master_key key;
+        key.raw = secret{std::move(*raw)};
+        key.id = derive_key(key.raw, "coursegate key id", id_size).expose();
+        key.box = derive_key(key.raw, "coursegate sealed box v1", 32);
+        if (impl_->find(key.id) != nullptr)
             throw bad_configuration(which + "is a duplicate");
-        impl_->keys.push_back(std::move(k));
+        impl_->keys.push_back(std::move(key));
     }
     impl_->lookup = impl_->keys.back().raw;
 }
@@ -166,14 +166,14 @@ std::string keyring::encrypt(const encryption_context& owner, const secret& plai
     box.resize(head_size + nonce_size + text.size() + tag_size);
     auto* const out = octets(box) + head_size + nonce_size;
 
-    cipher_context c;
+    cipher_context cipher;
     int length = 0;
-    if (EVP_EncryptInit_ex2(c.ctx, EVP_aes_256_gcm(), octets(key.box.expose()), octets(nonce), nullptr) !=
-            1 ||
-        EVP_EncryptUpdate(c.ctx, nullptr, &length, octets(aad), static_cast<int>(aad.size())) != 1 ||
-        EVP_EncryptUpdate(c.ctx, out, &length, octets(text), static_cast<int>(text.size())) != 1 ||
-        EVP_EncryptFinal_ex(c.ctx, out + length, &length) != 1 ||
-        EVP_CIPHER_CTX_ctrl(c.ctx, EVP_CTRL_GCM_GET_TAG, tag_size, out + text.size()) != 1)
+    if (EVP_EncryptInit_ex2(
+            cipher.ctx, EVP_aes_256_gcm(), octets(key.box.expose()), octets(nonce), nullptr) != 1 ||
+        EVP_EncryptUpdate(cipher.ctx, nullptr, &length, octets(aad), static_cast<int>(aad.size())) != 1 ||
+        EVP_EncryptUpdate(cipher.ctx, out, &length, octets(text), static_cast<int>(text.size())) != 1 ||
+        EVP_EncryptFinal_ex(cipher.ctx, out + length, &length) != 1 ||
+        EVP_CIPHER_CTX_ctrl(cipher.ctx, EVP_CTRL_GCM_GET_TAG, tag_size, out + text.size()) != 1)
         throw_openssl_error("AES-256-GCM");
     return box;
 }
@@ -191,17 +191,18 @@ result<secret> keyring::decrypt(const encryption_context& owner, std::string_vie
     std::string tag{box.substr(box.size() - tag_size)};
     std::string plain(text.size(), '\0');
 
-    cipher_context c;
+    cipher_context cipher;
     int length = 0;
-    if (EVP_DecryptInit_ex2(c.ctx, EVP_aes_256_gcm(), octets(key->box.expose()), octets(nonce), nullptr) !=
+    if (EVP_DecryptInit_ex2(
+            cipher.ctx, EVP_aes_256_gcm(), octets(key->box.expose()), octets(nonce), nullptr) != 1 ||
+        EVP_DecryptUpdate(cipher.ctx, nullptr, &length, octets(aad), static_cast<int>(aad.size())) != 1 ||
+        EVP_DecryptUpdate(cipher.ctx, octets(plain), &length, octets(text), static_cast<int>(text.size())) !=
             1 ||
-        EVP_DecryptUpdate(c.ctx, nullptr, &length, octets(aad), static_cast<int>(aad.size())) != 1 ||
-        EVP_DecryptUpdate(c.ctx, octets(plain), &length, octets(text), static_cast<int>(text.size())) != 1 ||
-        EVP_CIPHER_CTX_ctrl(c.ctx, EVP_CTRL_GCM_SET_TAG, tag_size, tag.data()) != 1)
+        EVP_CIPHER_CTX_ctrl(cipher.ctx, EVP_CTRL_GCM_SET_TAG, tag_size, tag.data()) != 1)
         throw_openssl_error("AES-256-GCM");
     secret opened{std::move(plain)};
     unsigned char none[16];
-    if (EVP_DecryptFinal_ex(c.ctx, none, &length) != 1)
+    if (EVP_DecryptFinal_ex(cipher.ctx, none, &length) != 1)
         return fail(errc::not_authentic, "the encrypted value was modified or belongs to another row");
     return opened;
 }

@@ -14,9 +14,9 @@ constexpr enum_names<currency, 7> currencies{
     {{{currency::rub, "RUB"}, {currency::uah, "UAH"}, {currency::usd, "USD"}, {currency::eur, "EUR"},
         {currency::usdt, "USDT"}, {currency::ton, "TON"}, {currency::stars, "XTR"}}}};
 
-std::string_view currency_symbol(currency c)
+std::string_view currency_symbol(currency denomination)
 {
-    switch (c) {
+    switch (denomination) {
     case currency::rub:
         return "₽";
     case currency::uah:
@@ -31,13 +31,13 @@ std::string_view currency_symbol(currency c)
     case currency::ton:
         break;
     }
-    return currencies.name_of(c);
+    return currencies.name_of(denomination);
 }
 
-std::int64_t minor_units_per_unit(currency c)
+std::int64_t minor_units_per_unit(currency denomination)
 {
     std::int64_t out = 1;
-    for (int i = 0; i < decimals_of(c); ++i)
+    for (int i = 0; i < decimals_of(denomination); ++i)
         out *= 10;
     return out;
 }
@@ -48,10 +48,10 @@ struct split_amount
     std::string rest; // the decimal places, without trailing zeros
 };
 
-split_amount split_at_decimal_point(const money& m)
+split_amount split_at_decimal_point(const money& sum)
 {
-    const auto one = minor_units_per_unit(m.currency);
-    const auto amount = m.parts < 0 ? -m.parts : m.parts;
+    const auto one = minor_units_per_unit(sum.currency);
+    const auto amount = sum.parts < 0 ? -sum.parts : sum.parts;
     split_amount out{std::to_string(amount / one), ""};
     if (one > 1) {
         out.rest = std::to_string(one + amount % one).substr(1);
@@ -72,17 +72,17 @@ std::string group_thousands(const std::string& digits, std::string_view between)
 }
 
 // A currency with two decimal places shows both digits or none.
-void pad_fraction(std::string& rest, currency c)
+void pad_fraction(std::string& rest, currency denomination)
 {
-    if (decimals_of(c) == 2 && rest.size() == 1)
+    if (decimals_of(denomination) == 2 && rest.size() == 1)
         rest += '0';
 }
 
 } // namespace
 
-std::string_view to_string(currency c)
+std::string_view to_string(currency denomination)
 {
-    return currencies.name_of(c);
+    return currencies.name_of(denomination);
 }
 
 std::optional<currency> parse_currency(std::string_view word)
@@ -90,9 +90,9 @@ std::optional<currency> parse_currency(std::string_view word)
     return currencies.find(word);
 }
 
-int decimals_of(currency c)
+int decimals_of(currency denomination)
 {
-    switch (c) {
+    switch (denomination) {
     case currency::stars:
         return 0;
     case currency::usdt:
@@ -104,7 +104,7 @@ int decimals_of(currency c)
     }
 }
 
-std::optional<money> parse_money(std::string_view text, currency c)
+std::optional<money> parse_money(std::string_view text, currency denomination)
 {
     std::int64_t parts = 0;
     int behind = -1; // digits behind the point; below 0: no point yet
@@ -117,7 +117,7 @@ std::optional<money> parse_money(std::string_view text, currency c)
         if (at < '0' || at > '9' || parts > max_minor_units / 10)
             return std::nullopt;
         has_digit = true;
-        if (behind >= decimals_of(c)) {
+        if (behind >= decimals_of(denomination)) {
             if (at != '0')
                 return std::nullopt;
             continue;
@@ -128,35 +128,35 @@ std::optional<money> parse_money(std::string_view text, currency c)
     }
     if (!has_digit)
         return std::nullopt;
-    for (int i = behind < 0 ? 0 : behind; i < decimals_of(c); ++i) {
+    for (int i = behind < 0 ? 0 : behind; i < decimals_of(denomination); ++i) {
         if (parts > max_minor_units / 10)
             return std::nullopt;
         parts *= 10;
     }
-    return money{parts, c};
+    return money{parts, denomination};
 }
 
-std::string to_decimal_string(const money& m)
+std::string to_decimal_string(const money& amount)
 {
-    auto [whole, rest] = split_at_decimal_point(m);
-    if (decimals_of(m.currency) == 2)
+    auto [whole, rest] = split_at_decimal_point(amount);
+    if (decimals_of(amount.currency) == 2)
         rest.resize(2, '0');
-    return (m.parts < 0 ? "-" : "") + whole + (rest.empty() ? "" : "." + rest);
+    return (amount.parts < 0 ? "-" : "") + whole + (rest.empty() ? "" : "." + rest);
 }
 
-std::string format_money(const money& m, std::string_view language)
+std::string format_money(const money& amount, std::string_view language)
 {
-    auto [whole, rest] = split_at_decimal_point(m);
-    pad_fraction(rest, m.currency);
-    const std::string minus = m.parts < 0 ? "−" : "";
+    auto [whole, rest] = split_at_decimal_point(amount);
+    pad_fraction(rest, amount.currency);
+    const std::string minus = amount.parts < 0 ? "−" : "";
     if (language != "en")
         return minus + group_thousands(whole, no_break_space) + (rest.empty() ? "" : "," + rest) +
-               std::string(no_break_space) + std::string(currency_symbol(m.currency));
+               std::string(no_break_space) + std::string(currency_symbol(amount.currency));
     const auto number = group_thousands(whole, ",") + (rest.empty() ? "" : "." + rest);
-    const bool is_in_front = m.currency == currency::usd || m.currency == currency::eur;
+    const bool is_in_front = amount.currency == currency::usd || amount.currency == currency::eur;
     return is_in_front
-               ? minus + std::string(currency_symbol(m.currency)) + number
-               : minus + number + std::string(no_break_space) + std::string(currency_symbol(m.currency));
+               ? minus + std::string(currency_symbol(amount.currency)) + number
+               : minus + number + std::string(no_break_space) + std::string(currency_symbol(amount.currency));
 }
 
 } // namespace coursegate::base

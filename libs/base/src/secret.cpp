@@ -16,10 +16,10 @@ bool secret::operator==(const secret& other) const
     return equal_in_constant_time(value_, other.value_);
 }
 
-bool equal_in_constant_time(std::string_view a, std::string_view b)
+bool equal_in_constant_time(std::string_view left, std::string_view right)
 {
     // The length is no secret: an attacker who can measure it learns nothing that could not be guessed.
-    return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
+    return left.size() == right.size() && CRYPTO_memcmp(left.data(), right.data(), left.size()) == 0;
 }
 
 } // namespace coursegate::base

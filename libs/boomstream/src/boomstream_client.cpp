@@ -17,14 +17,14 @@ constexpr std::size_t list_limit = 32 * 1024 * 1024; // some 300 bytes a buyer; 
 constexpr std::size_t max_catalog_size = 16 * 1024 * 1024; // some 5 KB a video
 constexpr std::size_t poster_limit = 8 * 1024 * 1024;
 
-nlohmann::json common_parameters(const boomstream_settings& s)
+nlohmann::json common_parameters(const boomstream_settings& options)
 {
-    return {{"ver", s.version}, {"format", "json"}};
+    return {{"ver", options.version}, {"format", "json"}};
 }
 
-nlohmann::json list_parameters(const boomstream_settings& s, const std::string& subscription)
+nlohmann::json list_parameters(const boomstream_settings& options, const std::string& subscription)
 {
-    return {{"ver", s.list_version}, {"format", "json"}, {"code", subscription}};
+    return {{"ver", options.list_version}, {"format", "json"}, {"code", subscription}};
 }
 
 // Replaces invalid UTF-8 (in an email address, say), so that the worker gets no exception.
@@ -33,12 +33,12 @@ std::string serialize_body(const nlohmann::json& body)
     return body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-answers::raw_response to_raw_response(const http::client_response& r)
+answers::raw_response to_raw_response(const http::client_response& response)
 {
     answers::raw_response out;
-    out.status = r.status;
-    out.body = r.body;
-    out.retry_after = r.retry_after();
+    out.status = response.status;
+    out.body = response.body;
+    out.retry_after = response.retry_after();
     return out;
 }
 
@@ -53,8 +53,8 @@ const base::secret no_hash; // for a call that is about no buyer
 
 } // namespace
 
-boomstream_client::boomstream_client(http::client& web, boomstream_settings s)
-    : web_(web), settings_(std::move(s))
+boomstream_client::boomstream_client(http::client& web, boomstream_settings options)
+    : web_(web), settings_(std::move(options))
 {}
 
 template <class T>
@@ -94,30 +94,31 @@ async::task<call_result<T>> boomstream_client::call_api(endpoint target, const n
     co_return failed;
 }
 
-async::task<call_result<granted>> boomstream_client::put_buyer(std::string method, access a)
+async::task<call_result<granted>> boomstream_client::put_buyer(std::string method, access wanted)
 {
     auto body = common_parameters(settings_);
-    body["code"] = a.subscription;
-    body["media"] = a.media;
-    body["email"] = a.email;
-    body["hash"] = a.hash.expose();
+    body["code"] = wanted.subscription;
+    body["media"] = wanted.media;
+    body["email"] = wanted.email;
+    body["hash"] = wanted.hash.expose();
     body["notification"] = 0; // Boomstream sends no email: we notify the student ourselves
-    body["access_expire"] = format_moscow_time(a.ends_at);
-    if (a.activations)
-        body["activation"] = *a.activations;
-    co_return co_await call_api({method, max_response_size}, body, a.api_key, a.hash, answers::parse_grant);
+    body["access_expire"] = format_moscow_time(wanted.ends_at);
+    if (wanted.activations)
+        body["activation"] = *wanted.activations;
+    co_return co_await call_api(
+        {method, max_response_size}, body, wanted.api_key, wanted.hash, answers::parse_grant);
 }
 
-async::task<call_result<granted>> boomstream_client::grant(access a)
+async::task<call_result<granted>> boomstream_client::grant(access wanted)
 {
     std::string method = "addbuyer";
-    co_return co_await put_buyer(std::move(method), std::move(a));
+    co_return co_await put_buyer(std::move(method), std::move(wanted));
 }
 
-async::task<call_result<granted>> boomstream_client::extend(access a)
+async::task<call_result<granted>> boomstream_client::extend(access wanted)
 {
     std::string method = "updatebuyer";
-    auto out = co_await put_buyer(std::move(method), std::move(a));
+    auto out = co_await put_buyer(std::move(method), std::move(wanted));
     // The buyer existed a moment ago, so treat the outcome as unknown.
     if (!out.has_value() && out.error().code == outcome::other_code) {
         auto unclear = out.error();

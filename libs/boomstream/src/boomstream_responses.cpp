@@ -14,14 +14,14 @@
 
 namespace coursegate::boomstream {
 
-std::string_view to_string(outcome o)
+std::string_view to_string(outcome value)
 {
-    return base::name_of(o);
+    return base::name_of(value);
 }
 
-void throw_exception_from_error(const call_error& r, const boost::source_location&)
+void throw_exception_from_error(const call_error& failure, const boost::source_location&)
 {
-    throw std::runtime_error(std::string(to_string(r.code)) + ": " + r.message);
+    throw std::runtime_error(std::string(to_string(failure.code)) + ": " + failure.message);
 }
 
 namespace answers {
@@ -32,9 +32,9 @@ using nlohmann::json;
 
 constexpr std::size_t max_message_length = 300; // bytes, so at most as many characters
 
-bool equals_ignore_case(std::string_view a, std::string_view b)
+bool equals_ignore_case(std::string_view left, std::string_view right)
 {
-    return base::to_lower(a) == base::to_lower(b);
+    return base::to_lower(left) == base::to_lower(right);
 }
 
 void redact_word(std::string& text, const std::string& word)
@@ -54,10 +54,10 @@ std::string sanitize_message(std::string text, const redacted_secrets& secrets)
     if (const auto& code = secrets.hash.expose(); code.size() == 9) // people write NNN-NNN-NNN
         redact_word(text, code.substr(0, 3) + "-" + code.substr(3, 3) + "-" + code.substr(6));
     for (std::size_t at = 0; at < text.size(); ++at) {
-        const auto c = static_cast<unsigned char>(text[at]);
-        if (c < 0x20 || c == 0x7f)
+        const auto byte = static_cast<unsigned char>(text[at]);
+        if (byte < 0x20 || byte == 0x7f)
             text[at] = ' ';
-        else if (c == 0xC2 && static_cast<unsigned char>(text[at + 1]) < 0xA0)
+        else if (byte == 0xC2 && static_cast<unsigned char>(text[at + 1]) < 0xA0)
             text.replace(at, 2, " "); // U+0080 to U+009F: Cyrillic that was encoded twice is full of them
     }
     text.erase(0, text.find_first_not_of(' '));
@@ -201,23 +201,24 @@ call_result<bool> read_success_status(const json& doc, const redacted_secrets& s
 }
 
 // Checks the HTTP status first, then the document's Status.
-call_result<document> parse_checked_response(const raw_response& r, const redacted_secrets& secrets)
+call_result<document> parse_checked_response(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto http = "HTTP " + std::to_string(r.status);
-    if (r.status == 429)
-        return make_call_error(outcome::busy, std::string(texts::say("too many requests")), r.retry_after);
-    if (r.status == 408 || r.status >= 500 || r.status < 200)
+    const auto http = "HTTP " + std::to_string(response.status);
+    if (response.status == 429)
+        return make_call_error(
+            outcome::busy, std::string(texts::say("too many requests")), response.retry_after);
+    if (response.status == 408 || response.status >= 500 || response.status < 200)
         return make_call_error(
             outcome::unknown, http); // a gateway's 502 says nothing about what happened behind it
 
-    auto doc = parse_document(r.body);
-    if (r.status >= 300) {
+    auto doc = parse_document(response.body);
+    if (response.status >= 300) {
         // Boomstream refused before doing anything. Append its message, if there is one.
         std::string message = http;
         if (doc.has_value())
             if (auto text = text_of(find_member(doc->content, "Message")); !text.empty())
                 message += ": " + text;
-        const bool key = r.status == 401 || r.status == 403 || is_api_key_error(message);
+        const bool key = response.status == 401 || response.status == 403 || is_api_key_error(message);
         return make_call_error(
             key ? outcome::misconfigured : outcome::rejected, sanitize_message(std::move(message), secrets));
     }
@@ -284,12 +285,12 @@ std::string normalize_hash(std::string_view text)
     return digits;
 }
 
-call_result<granted> parse_grant(const raw_response& r, const redacted_secrets& secrets)
+call_result<granted> parse_grant(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    const auto& [doc, success] = *a;
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    const auto& [doc, success] = *parsed;
     const auto* hash = find_deep(doc, "Hash");
     const bool same =
         hash && base::equal_in_constant_time(read_access_code(hash), normalize_hash(secrets.hash.expose()));
@@ -307,92 +308,92 @@ call_result<granted> parse_grant(const raw_response& r, const redacted_secrets& 
     return out;
 }
 
-call_result<int> parse_activations(const raw_response& r, const redacted_secrets& secrets)
+call_result<int> parse_activations(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    return std::max(0, integer_of(find_deep(a->content, "Activation")).value_or(0));
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    return std::max(0, integer_of(find_deep(parsed->content, "Activation")).value_or(0));
 }
 
 call_result<std::vector<listed_subscription>> parse_subscriptions(
-    const raw_response& r, const redacted_secrets& secrets)
+    const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    const auto items = items_of(*a, "Items", "Code");
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    const auto items = items_of(*parsed, "Items", "Code");
     if (!items.has_value())
         return items.error();
     std::vector<listed_subscription> out;
     for (const auto* item : *items) {
-        listed_subscription s;
-        s.code = text_of(find_member(*item, "Code"));
-        s.name = text_of(find_member(*item, "Name"));
-        if (s.name.empty())
-            s.name = text_of(find_member(*item, "Title"));
+        listed_subscription subscription;
+        subscription.code = text_of(find_member(*item, "Code"));
+        subscription.name = text_of(find_member(*item, "Name"));
+        if (subscription.name.empty())
+            subscription.name = text_of(find_member(*item, "Title"));
         if (const auto type = base::to_lower(text_of(find_member(*item, "Type")));
             type == "single" || type == "group")
-            s.type = type;
-        s.activations = integer_of(find_member(*item, "Activation"));
+            subscription.type = type;
+        subscription.activations = integer_of(find_member(*item, "Activation"));
         const auto* ban = find_member(*item, "DeviceBan");
-        s.bans_devices = ban != nullptr && (*ban == true || integer_of(ban) == 1);
-        if (!s.code.empty())
-            out.push_back(std::move(s));
+        subscription.bans_devices = ban != nullptr && (*ban == true || integer_of(ban) == 1);
+        if (!subscription.code.empty())
+            out.push_back(std::move(subscription));
     }
     return out;
 }
 
-call_result<std::string> parse_created_code(const raw_response& r, const redacted_secrets& secrets)
+call_result<std::string> parse_created_code(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    auto code = text_of(find_deep(a->content, "Code"));
-    if (code.empty() && !a->success)
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    auto code = text_of(find_deep(parsed->content, "Code"));
+    if (code.empty() && !parsed->success)
         return make_call_error(outcome::unknown, "Boomstream response has neither a Status nor the code");
     return code;
 }
 
-call_result<std::string> parse_upload_url(const raw_response& r, const redacted_secrets& secrets)
+call_result<std::string> parse_upload_url(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    auto url = text_of(find_member(a->content, "UploadUrl"));
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    auto url = text_of(find_member(parsed->content, "UploadUrl"));
     if (!url.starts_with("http") || url.find(secrets.api_key.expose()) != std::string::npos)
         return make_call_error(outcome::rejected, "Boomstream response has no usable upload URL");
     return url;
 }
 
-call_result<void> parse_success(const raw_response& r, const redacted_secrets& secrets)
+call_result<void> parse_success(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
+    const auto a = parse_checked_response(response, secrets);
     if (!a.has_value())
         return a.error();
     return {};
 }
 
-call_result<void> parse_revoke(const raw_response& r, const redacted_secrets& secrets)
+call_result<void> parse_revoke(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value()) {
-        if (a.error().code == outcome::rejected && a.error().needs_person)
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value()) {
+        if (parsed.error().code == outcome::rejected && parsed.error().needs_person)
             return {}; // "… not found"
-        return a.error();
+        return parsed.error();
     }
-    if (!a->success)
+    if (!parsed->success)
         return make_call_error(outcome::unknown, "Boomstream response has no Status");
     return {};
 }
 
 call_result<std::vector<listed_buyer>> parse_buyer_list(
-    const raw_response& r, const redacted_secrets& secrets)
+    const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    const auto items = items_of(*a, "Items", "Hash");
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    const auto items = items_of(*parsed, "Items", "Hash");
     if (!items.has_value())
         return items.error();
     std::vector<listed_buyer> out;
@@ -404,55 +405,55 @@ call_result<std::vector<listed_buyer>> parse_buyer_list(
         const auto end = parse_expiry(find_member(*item, "AccessExpirationDate"));
         if (!end.has_value())
             return end.error();
-        listed_buyer b;
-        b.hash = base::secret(std::move(hash));
-        b.email = text_of(find_member(*item, "Email"));
-        b.ends_at = *end;
-        b.activations_left = integer_of(find_member(*item, "Recovery"));
-        out.push_back(std::move(b));
+        listed_buyer buyer;
+        buyer.hash = base::secret(std::move(hash));
+        buyer.email = text_of(find_member(*item, "Email"));
+        buyer.ends_at = *end;
+        buyer.activations_left = integer_of(find_member(*item, "Recovery"));
+        out.push_back(std::move(buyer));
     }
     return out;
 }
 
 call_result<std::vector<video_info>> parse_video_details(
-    const raw_response& r, const redacted_secrets& secrets)
+    const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto a = parse_checked_response(r, secrets);
-    if (!a.has_value())
-        return a.error();
-    if (find_member(a->content, "Folders") && !find_member(a->content, "Medias"))
+    const auto parsed = parse_checked_response(response, secrets);
+    if (!parsed.has_value())
+        return parsed.error();
+    if (find_member(parsed->content, "Folders") && !find_member(parsed->content, "Medias"))
         return std::vector<video_info>(); // a folder that has only other folders
-    const auto items = items_of(*a, find_member(a->content, "Medias") ? "Medias" : "Items", "Code");
+    const auto items = items_of(*parsed, find_member(parsed->content, "Medias") ? "Medias" : "Items", "Code");
     if (!items.has_value())
         return items.error();
     std::vector<video_info> out;
     for (const auto* item : *items) {
-        video_info v;
-        v.media = text_of(find_member(*item, "Code"));
-        v.seconds = integer_of(find_member(*item, "Duration"));
-        if (v.seconds && *v.seconds <= 0)
-            v.seconds.reset();
+        video_info video;
+        video.media = text_of(find_member(*item, "Code"));
+        video.seconds = integer_of(find_member(*item, "Duration"));
+        if (video.seconds && *video.seconds <= 0)
+            video.seconds.reset();
         if (const auto* poster = find_member(*item, "Poster"))
-            v.poster_url = text_of(find_member(*poster, "Url"));
-        v.title = text_of(find_member(*item, "Title"));
+            video.poster_url = text_of(find_member(*poster, "Url"));
+        video.title = text_of(find_member(*item, "Title"));
         if (const auto status = text_of(find_member(*item, "MediaStatus")); !status.empty())
-            v.is_processed = equals_ignore_case(status, "Done");
+            video.is_processed = equals_ignore_case(status, "Done");
         const auto* size = find_member(*item, "FileSize");
-        v.has_file = size != nullptr && size->dump().find_first_of("123456789") != std::string::npos;
-        if (!v.media.empty())
-            out.push_back(std::move(v));
+        video.has_file = size != nullptr && size->dump().find_first_of("123456789") != std::string::npos;
+        if (!video.media.empty())
+            out.push_back(std::move(video));
     }
     return out;
 }
 
-call_result<folder_page> parse_folder_page(const raw_response& r, const redacted_secrets& secrets)
+call_result<folder_page> parse_folder_page(const raw_response& response, const redacted_secrets& secrets)
 {
-    const auto files = parse_video_details(r, secrets);
+    const auto files = parse_video_details(response, secrets);
     if (!files.has_value())
         return files.error();
     folder_page out{*files};
-    const auto response = parse_checked_response(r, secrets);
-    if (const auto folders = items_of(*response, "Folders", "code"); folders.has_value())
+    const auto parsed = parse_checked_response(response, secrets);
+    if (const auto folders = items_of(*parsed, "Folders", "code"); folders.has_value())
         for (const auto* folder : *folders)
             if (auto code = text_of(find_member(*folder, "code")); !code.empty())
                 out.folders.push_back(std::move(code));

@@ -30,10 +30,10 @@ base::error invalid_date_error(std::string_view text)
 
 } // namespace
 
-std::string format_moscow_time(base::time_point t)
+std::string format_moscow_time(base::time_point moment)
 {
     using namespace std::chrono;
-    const auto local = floor<seconds>(t) + offset;
+    const auto local = floor<seconds>(moment) + offset;
     const auto day = floor<days>(local);
     const year_month_day date{day};
     const hh_mm_ss time{local - day};
@@ -54,9 +54,9 @@ base::result<std::optional<base::time_point>> parse_moscow_time(std::string_view
     const bool date_only = text.size() == 10;
     if ((!date_only && text.size() != 19) || text[4] != '-' || text[7] != '-')
         return invalid_date_error(text);
-    const auto y = parse_digits(text.substr(0, 4));
-    const auto m = parse_digits(text.substr(5, 2));
-    const auto d = parse_digits(text.substr(8, 2));
+    const auto year_number = parse_digits(text.substr(0, 4));
+    const auto month_number = parse_digits(text.substr(5, 2));
+    const auto day_number = parse_digits(text.substr(8, 2));
     std::optional<int> hour = 23, minute = 59, second = 59;
     if (!date_only) {
         if ((text[10] != ' ' && text[10] != 'T') || text[13] != ':' || text[16] != ':')
@@ -65,9 +65,11 @@ base::result<std::optional<base::time_point>> parse_moscow_time(std::string_view
         minute = parse_digits(text.substr(14, 2));
         second = parse_digits(text.substr(17, 2));
     }
-    if (!y || !m || !d || !hour || !minute || !second || *hour > 23 || *minute > 59 || *second > 60)
+    if (!year_number || !month_number || !day_number || !hour || !minute || !second || *hour > 23 ||
+        *minute > 59 || *second > 60)
         return invalid_date_error(text);
-    const year_month_day date{year{*y}, month{static_cast<unsigned>(*m)}, day{static_cast<unsigned>(*d)}};
+    const year_month_day date{year{*year_number}, month{static_cast<unsigned>(*month_number)},
+        day{static_cast<unsigned>(*day_number)}};
     if (!date.ok())
         return invalid_date_error(text);
     const auto local = sys_days{date} + hours{*hour} + minutes{*minute} + seconds{*second};

@@ -38,48 +38,48 @@ const std::error_category& budget_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(errc e) noexcept
+std::error_code make_error_code(errc code) noexcept
 {
-    return {static_cast<int>(e), budget_category()};
+    return {static_cast<int>(code), budget_category()};
 }
 
 // Other priority classes yield while an urgent caller waits, so wake them when the last urgent caller leaves.
-void call_budget::impl::leave_queue(queue& q)
+void call_budget::impl::leave_queue(queue& waiters)
 {
-    if (--q.inside == 0 && q.wanted.is_urgent)
+    if (--waiters.inside == 0 && waiters.wanted.is_urgent)
         wake_waiters();
 }
 
 async::task<base::result<permit>> call_budget::acquire(priority_index priority)
 {
     const auto self = impl_;
-    auto& q = self->queues.at(priority);
+    auto& waiters = self->queues.at(priority);
     struct waiter_guard
     {
-        waiter_guard(impl& i, impl::queue& at) : owner(i), where(at) { ++where.inside; }
+        waiter_guard(impl& budget_state, impl::queue& at) : owner(budget_state), where(at) { ++where.inside; }
         waiter_guard(const waiter_guard&) = delete;
         ~waiter_guard() { owner.leave_queue(where); }
         impl& owner;
         impl::queue& where;
     };
-    const waiter_guard here{*self, q};
-    const metrics::stopwatch watch{q.waited};
-    const auto until = steady::now() + q.wanted.max_wait;
-    const auto lock = co_await q.query_lock.acquire();
+    const waiter_guard here{*self, waiters};
+    const metrics::stopwatch watch{waiters.waited};
+    const auto until = steady::now() + waiters.wanted.max_wait;
+    const auto lock = co_await waiters.query_lock.acquire();
     for (;;) {
         const auto now = steady::now();
         if (now >= self->refuses_from)
             throw base::dependency_down("the daemon is stopping: no new calls to " + self->options.provider);
-        const int callers = 1 + static_cast<int>(q.query_lock.waiting());
-        const auto got = co_await self->try_acquire(q, 1, callers);
+        const int callers = 1 + static_cast<int>(waiters.query_lock.waiting());
+        const auto got = co_await self->try_acquire(waiters, 1, callers);
         if (got.calls > 0) {
-            const auto give_back = [self, &q](void*) { self->finish_call(q); };
+            const auto give_back = [self, &waiters](void*) { self->finish_call(waiters); };
             std::shared_ptr<void> hold(static_cast<void*>(nullptr), give_back);
             co_return permit(std::move(hold));
         }
         if (got.why == errc::circuit_open)
             co_return base::fail(errc::circuit_open, "calls to " + self->options.provider + " are failing");
-        if (got.why == errc::backoff && got.retry_in > q.wanted.max_backoff)
+        if (got.why == errc::backoff && got.retry_in > waiters.wanted.max_backoff)
             co_return base::fail(errc::backoff, self->options.provider + " requested a backoff, retry in " +
                                                     std::to_string(got.retry_in.count() / 1'000'000) + " s");
         const auto left = std::chrono::ceil<microseconds>(std::min(until, self->refuses_from) - now);
@@ -87,7 +87,7 @@ async::task<base::result<permit>> call_budget::acquire(priority_index priority)
             co_return base::fail(
                 errc::busy, "call to " + self->options.provider + " timed out waiting for the rate limiter");
         const auto rest = got.retry_in.count() > 0 ? got.retry_in : max_poll_delay;
-        co_await q.freed.wait_for(std::clamp(std::min(rest, left), min_poll_delay, max_poll_delay));
+        co_await waiters.freed.wait_for(std::clamp(std::min(rest, left), min_poll_delay, max_poll_delay));
     }
 }
 

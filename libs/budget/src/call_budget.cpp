@@ -40,15 +40,15 @@ constexpr std::chrono::milliseconds circuit_pause{250};
 } // namespace
 
 call_budget::impl::queue::queue(
-    const async::executor& ex, const std::string& provider, const priority_class& l)
-    : wanted(l), query_lock(ex, 1), freed(ex),
+    const async::executor& ex, const std::string& provider, const priority_class& priority)
+    : wanted(priority), query_lock(ex, 1), freed(ex),
       waited(metrics::get_histogram("coursegate_call_budget_wait_seconds",
           "Time external API calls waited for the shared rate limit",
-          {{"provider", provider}, {"priority", l.name}}))
+          {{"provider", provider}, {"priority", priority.name}}))
 {}
 
-call_budget::impl::impl(async::executor ex, db::pool& p, settings s)
-    : pool(p), options(std::move(s)), asking(ex, 1), changed(ex), background(ex),
+call_budget::impl::impl(async::executor ex, db::pool& database, settings configured)
+    : pool(database), options(std::move(configured)), asking(ex, 1), changed(ex), background(ex),
       in_flight_gauge(metrics::get_gauge("coursegate_calls_in_flight",
           "External API calls in flight in this instance", {{"provider", options.provider}})),
       pauses_counter(metrics::get_counter("coursegate_call_pauses_total",
@@ -66,10 +66,10 @@ int call_budget::impl::in_flight() const
     return out;
 }
 
-int call_budget::impl::free_slots(const queue& q) const
+int call_budget::impl::free_slots(const queue& waiters) const
 {
     const int all = options.max_concurrent - in_flight();
-    if (q.wanted.is_urgent)
+    if (waiters.wanted.is_urgent)
         return all;
     int others = 0;
     bool stands_back = urgent_waits;
@@ -80,7 +80,7 @@ int call_budget::impl::free_slots(const queue& q) const
     return stands_back ? 0 : std::min(all, options.max_concurrent - options.reserved_for_urgent - others);
 }
 
-async::task<permits> call_budget::impl::try_acquire(queue& q, int limit, int callers)
+async::task<permits> call_budget::impl::try_acquire(queue& waiters, int limit, int callers)
 {
     permits out;
     const auto circuit = options.circuit ? options.circuit() : std::string("closed");
@@ -91,12 +91,12 @@ async::task<permits> call_budget::impl::try_acquire(queue& q, int limit, int cal
     }
     if (circuit == "trial")
         limit = 1;
-    if (free_slots(q) > 0 && is_shared() && granted_calls() == 0 && steady::now() >= paused_until)
-        out = co_await request_permits(q.wanted, callers);
+    if (free_slots(waiters) > 0 && is_shared() && granted_calls() == 0 && steady::now() >= paused_until)
+        out = co_await request_permits(waiters.wanted, callers);
 
     // During the await, other callers may have taken slots, or the provider may have asked for a pause.
     const auto now = steady::now();
-    const int free = std::min(limit, free_slots(q));
+    const int free = std::min(limit, free_slots(waiters));
     if (now < paused_until) {
         out.why = errc::backoff;
         out.retry_in = std::chrono::ceil<microseconds>(paused_until - now);
@@ -111,12 +111,12 @@ async::task<permits> call_budget::impl::try_acquire(queue& q, int limit, int cal
         out.calls = std::min(free, granted_calls());
         ready -= out.calls;
     }
-    q.in_flight += out.calls;
+    waiters.in_flight += out.calls;
     in_flight_gauge.set(in_flight());
     co_return out;
 }
 
-async::task<permits> call_budget::impl::request_permits(const priority_class& l, int callers)
+async::task<permits> call_budget::impl::request_permits(const priority_class& priority, int callers)
 {
     permits out;
     const auto lock = co_await asking.acquire();
@@ -132,7 +132,7 @@ async::task<permits> call_budget::impl::request_permits(const priority_class& l,
     const int mine = in_flight();
     reported_at = steady::now();
     co_await pool.autocommit([&](db::transaction& tx) {
-        const auto row = tx.exec(take_calls, options.provider, options.holder, calls, l.is_urgent,
+        const auto row = tx.exec(take_calls, options.provider, options.holder, calls, priority.is_urgent,
             options.per_second, options.max_concurrent_total, mine, options.lease.count())[0];
         out.calls = db::get<int>(row, "taken");
         out.retry_in = microseconds(db::get<std::int64_t>(row, "wait_us"));
@@ -153,18 +153,18 @@ async::task<permits> call_budget::impl::request_permits(const priority_class& l,
     co_return out;
 }
 
-void call_budget::impl::finish_call(queue& q)
+void call_budget::impl::finish_call(queue& waiters)
 {
-    --q.in_flight;
+    --waiters.in_flight;
     in_flight_gauge.set(in_flight());
     wake_waiters();
 }
 
-void call_budget::impl::return_unused(queue& q, int calls)
+void call_budget::impl::return_unused(queue& waiters, int calls)
 {
     if (calls <= 0)
         return;
-    q.in_flight -= calls;
+    waiters.in_flight -= calls;
     in_flight_gauge.set(in_flight());
     if (is_shared() && steady::now() < good_until)
         ready += calls;
@@ -226,8 +226,8 @@ async::task<void> call_budget::impl::report_held_slots()
 
 // --- The budget --------------------------------------------------------------------------------------------
 
-call_budget::call_budget(async::executor ex, db::pool& db, settings s)
-    : impl_(std::make_shared<impl>(std::move(ex), db, std::move(s)))
+call_budget::call_budget(async::executor ex, db::pool& db, settings options)
+    : impl_(std::make_shared<impl>(std::move(ex), db, std::move(options)))
 {}
 
 call_budget::~call_budget() = default;
@@ -235,13 +235,14 @@ call_budget::~call_budget() = default;
 async::task<permits> call_budget::try_acquire(priority_index priority, int limit)
 {
     const auto self = impl_;
-    auto& q = self->queues.at(priority);
+    auto& waiters = self->queues.at(priority);
     // Reserve slots for the callers that wait in acquire(). They wake one iteration of the event loop after a slot
     // becomes free, so a caller of try_acquire() that returns at once would win the slot every time.
-    const int wanted = q.inside > 0 ? std::min(limit, self->free_slots(q) - q.inside) : limit;
+    const int wanted =
+        waiters.inside > 0 ? std::min(limit, self->free_slots(waiters) - waiters.inside) : limit;
     permits out;
     if (wanted > 0)
-        out = co_await self->try_acquire(q, wanted, wanted);
+        out = co_await self->try_acquire(waiters, wanted, wanted);
     if (out.calls == 0 && out.retry_in.count() == 0) // no free slot: on_free reports the next
         self->has_rejected = true;
     co_return out;
@@ -267,26 +268,26 @@ void call_budget::set_urgent_waiting(bool yes)
     impl_->urgent_waits = yes;
 }
 
-async::task<void> call_budget::pause(std::chrono::milliseconds d)
+async::task<void> call_budget::pause(std::chrono::milliseconds duration)
 {
     const auto self = impl_;
     self->pauses_counter.increment();
     self->ready = 0;
-    self->paused_until = std::max(self->paused_until, steady::now() + d);
+    self->paused_until = std::max(self->paused_until, steady::now() + duration);
     if (!self->is_shared())
         co_return;
     ++self->pauses;
     bool all_know = true;
     const auto body = [&](db::transaction& tx) {
-        tx.exec(pause_all, self->options.provider, d.count(), self->options.recovery.count());
+        tx.exec(pause_all, self->options.provider, duration.count(), self->options.recovery.count());
     };
     try {
         co_await self->pool.transact(body);
     }
-    catch (const base::dependency_down& e) {
+    catch (const base::dependency_down& error) {
         all_know = false;
         log::warning("could not share provider backoff with other instances",
-            {{"provider", self->options.provider}, {"error", e.what()}});
+            {{"provider", self->options.provider}, {"error", error.what()}});
     }
     if (--self->pauses == 0 && all_know)
         self->paused_until = {}; // from now on the database holds the pause

@@ -19,7 +19,7 @@ struct call_budget::impl : std::enable_shared_from_this<impl>
     // causes no backlog of statements.
     struct queue
     {
-        queue(const async::executor& ex, const std::string& provider, const priority_class& l);
+        queue(const async::executor& ex, const std::string& provider, const priority_class& priority);
 
         const priority_class& wanted;
         async::semaphore query_lock;
@@ -29,22 +29,22 @@ struct call_budget::impl : std::enable_shared_from_this<impl>
         int in_flight = 0; // calls
     };
 
-    impl(async::executor ex, db::pool& p, settings s);
+    impl(async::executor ex, db::pool& database, settings configured);
 
     bool is_shared() const { return options.per_second > 0 || tracks_slots(); }
     bool tracks_slots() const { return options.max_concurrent_total > 0; }
     int in_flight() const;
     int granted_calls() const { return steady::now() < good_until ? ready : 0; }
     int held_slots() const { return in_flight() + granted_calls(); } // slots
-    int free_slots(const queue& q) const;
+    int free_slots(const queue& waiters) const;
 
     // `callers`: how many callers want a call at this moment.
-    async::task<permits> try_acquire(queue& q, int limit, int callers);
-    async::task<permits> request_permits(const priority_class& l, int calls);
-    void finish_call(queue& q);
-    void return_unused(queue& q, int calls);
+    async::task<permits> try_acquire(queue& waiters, int limit, int callers);
+    async::task<permits> request_permits(const priority_class& priority, int calls);
+    void finish_call(queue& waiters);
+    void return_unused(queue& waiters, int calls);
     void wake_waiters();
-    void leave_queue(queue& q);
+    void leave_queue(queue& waiters);
 
     void start_lease_renewal();
     async::task<void> report_held_slots();

@@ -49,9 +49,9 @@ explanation_texts texts_for_unavailable_video(const access_trail& trail)
 }
 
 // NOLINTNEXTLINE(readability-function-size): this is a table.
-explanation_texts texts_for_stage(stage s, const access_trail& trail)
+explanation_texts texts_for_stage(stage current_stage, const access_trail& trail)
 {
-    switch (s) {
+    switch (current_stage) {
     case stage::open:
         if (std::any_of(trail.grants.begin(), trail.grants.end(),
                 [](const trail_grant& g) { return g.has_no_devices; }))
@@ -200,7 +200,7 @@ std::string minutes_until(base::time_point now, base::time_point then)
 }
 
 // The values for the {placeholders} of the sentence and the action.
-texts::values placeholder_values(const access_trail& trail, stage s, const day_formatter& day)
+texts::values placeholder_values(const access_trail& trail, stage current_stage, const day_formatter& day)
 {
     constexpr std::size_t usual_count = 6;
     texts::values out; // not from a list, which would copy the names again for each lesson of a page
@@ -209,16 +209,16 @@ texts::values placeholder_values(const access_trail& trail, stage s, const day_f
     out.emplace_back("course", trail.course.name());
     if (trail.decision && trail.decision->message_to_student)
         out.emplace_back("reason", *trail.decision->message_to_student);
-    if (s == stage::retrying) {
+    if (current_stage == stage::retrying) {
         const auto failed = std::find_if(trail.grants.begin(), trail.grants.end(),
             [](const trail_grant& g) { return g.state == grant_state::failed && g.next_attempt_at; });
         out.emplace_back("minutes", minutes_until(trail.now, *failed->next_attempt_at));
     }
-    if (const auto at = s == stage::access_ended ? trail.course.access_until : unlock_date(trail))
+    if (const auto at = current_stage == stage::access_ended ? trail.course.access_until : unlock_date(trail))
         out.emplace_back("date", day ? day(*at) : base::to_iso8601(*at).substr(0, 10));
-    if (s == stage::waits_for_previous)
+    if (current_stage == stage::waits_for_previous)
         out.emplace_back("previous", trail.previous->name());
-    if (s == stage::steps_missing && trail.progress) {
+    if (current_stage == stage::steps_missing && trail.progress) {
         out.emplace_back("passed", std::to_string(trail.progress->steps_passed));
         out.emplace_back("total", std::to_string(trail.progress->steps_total));
     }
@@ -226,11 +226,11 @@ texts::values placeholder_values(const access_trail& trail, stage s, const day_f
 }
 
 // Adds the date of a lesson that is not open on Stepik to the values for its sentence.
-void add_stepik_date(const texts::localizer& tr, const access_trail& trail, stage s, const day_formatter& day,
-    texts::values& args)
+void add_stepik_date(const texts::localizer& tr, const access_trail& trail, stage current_stage,
+    const day_formatter& day, texts::values& args)
 {
-    const auto at =
-        (s == stage::tasks_closed ? trail.lesson.closes_at : trail.lesson.begins_at).value_or(trail.now);
+    const auto at = (current_stage == stage::tasks_closed ? trail.lesson.closes_at : trail.lesson.begins_at)
+                        .value_or(trail.now);
     args.emplace_back("day", day ? day(at) : tr.format_day(at));
     args.emplace_back("time", tr.format_clock(at));
 }
@@ -259,22 +259,22 @@ std::string purchase_link(const access_trail& trail)
                               "lesson=" + std::to_string(trail.lesson.id);
 }
 
-std::string with_unlock_date(const std::string& sentence, const std::string& note, stage s)
+std::string with_unlock_date(const std::string& sentence, const std::string& note, stage current_stage)
 {
     // Where only the author can unlock the video, its date does not apply.
-    if (note.empty() || s == stage::no_attempts_left || s == stage::tasks_closed)
+    if (note.empty() || current_stage == stage::no_attempts_left || current_stage == stage::tasks_closed)
         return sentence;
     // "Check back on that date" follows, and means the day on which the tasks open.
-    return s == stage::tasks_not_open ? note + " " + sentence : sentence + " " + note;
+    return current_stage == stage::tasks_not_open ? note + " " + sentence : sentence + " " + note;
 }
 
-access_explanation explain_stage(const texts::localizer& tr, const access_trail& trail, stage s,
+access_explanation explain_stage(const texts::localizer& tr, const access_trail& trail, stage current_stage,
     const day_formatter& day, std::string_view link_stepik)
 {
-    auto args = placeholder_values(trail, s, day);
-    if (s == stage::scheduled)
+    auto args = placeholder_values(trail, current_stage, day);
+    if (current_stage == stage::scheduled)
         args.emplace_back("time", format_unlock_date(tr, trail));
-    auto [sentence, action] = texts_for_stage(s, trail);
+    auto [sentence, action] = texts_for_stage(current_stage, trail);
     access_explanation out;
     if (action == write_to_author || action == ask_for_code) {
         const auto author = contact_of(trail.course);
@@ -287,45 +287,45 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
                                             : say("Contact the course author.");
         args.emplace_back("contact", author.label);
     }
-    if (s == stage::waits_for_previous && !trail.is_previous_blocked)
+    if (current_stage == stage::waits_for_previous && !trail.is_previous_blocked)
         out.link = stepik_step_url(trail.previous->id, {});
-    if (s == stage::no_stepik_account) {
+    if (current_stage == stage::no_stepik_account) {
         if (link_stepik.empty())
             action = ask_admin;
         else
             out.link = link_stepik;
     }
-    if (s == stage::not_enrolled || s == stage::left_course)
+    if (current_stage == stage::not_enrolled || current_stage == stage::left_course)
         out.link = stepik_course_link(trail.course.id);
-    if (s == stage::teaches && trail.may_open_own)
+    if (current_stage == stage::teaches && trail.may_open_own)
         out.link = "/admin/students/" + base::to_string(*trail.student.user_id) + "#course-" +
                    std::to_string(trail.course.id);
-    if (s == stage::not_connected)
+    if (current_stage == stage::not_connected)
         out.link = connect_stepik_path;
-    if (s == stage::purchase_required)
+    if (current_stage == stage::purchase_required)
         out.link = purchase_link(trail);
-    if (s == stage::tasks_not_open || s == stage::tasks_closed)
-        add_stepik_date(tr, trail, s, day, args);
+    if (current_stage == stage::tasks_not_open || current_stage == stage::tasks_closed)
+        add_stepik_date(tr, trail, current_stage, day, args);
     next_task task;
-    if (s == stage::steps_missing || s == stage::waiting_for_review) {
+    if (current_stage == stage::steps_missing || current_stage == stage::waiting_for_review) {
         task = next_task_of(trail);
         out.link = stepik_step_url(trail.lesson.id, task.step.position);
         if (task.step.position)
             args.emplace_back("step", std::to_string(*task.step.position));
-        else if (s == stage::steps_missing)
+        else if (current_stage == stage::steps_missing)
             action = solve_tasks;
     }
     out.sentence = tr.text(sentence, args);
-    if (s == stage::steps_missing && task.has_caveat())
+    if (current_stage == stage::steps_missing && task.has_caveat())
         out.sentence += " " + caveat_text(tr, task);
-    if (s == stage::open && trail.is_entitlement_only() && !trail.entitlement->cause.empty())
+    if (current_stage == stage::open && trail.is_entitlement_only() && !trail.entitlement->cause.empty())
         out.sentence = tr.text(say("The video for “{lesson}” is unlocked ({cause})."),
             {{"lesson", trail.lesson.name()}, {"cause", tr.text(trail.entitlement->cause)}});
-    if (s == stage::open && trail.decision && trail.decision->message_to_student)
+    if (current_stage == stage::open && trail.decision && trail.decision->message_to_student)
         out.sentence += " " + *trail.decision->message_to_student;
     if (trail.closure && trail.closure->message_to_student)
         out.sentence += " " + *trail.closure->message_to_student;
-    out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, trail), s);
+    out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, trail), current_stage);
     if (!trail.closure && trail.current_verdict.has_lost_access)
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
@@ -334,11 +334,11 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
 
 } // namespace
 
-access_explanation explain_access(const texts::localizer& tr, const access_trail& trail, stage s,
+access_explanation explain_access(const texts::localizer& tr, const access_trail& trail, stage current_stage,
     const day_formatter& day, std::string_view link_stepik)
 {
-    if (!needs_renewal(trail, s))
-        return explain_stage(tr, trail, s, day, link_stepik);
+    if (!needs_renewal(trail, current_stage))
+        return explain_stage(tr, trail, current_stage, day, link_stepik);
     auto out = explain_expired_access(tr, *trail.expired);
     out.link = purchase_link(trail);
     return out;
@@ -383,23 +383,24 @@ access_explanation explain_no_courses(
     return {sentence, tr.text(say("I use a different Stepik account")), "/profile/identities#method-stepik"};
 }
 
-access_explanation explain_closure(const texts::localizer& tr, const course& c, const course_closure& closure)
+access_explanation explain_closure(
+    const texts::localizer& tr, const course& course, const course_closure& closure)
 {
     access_trail trail;
-    trail.course = c;
+    trail.course = course;
     trail.closure = closure;
     return explain_access(tr, trail, stage::course_closed);
 }
 
-std::string access_expiry_text(const texts::localizer& tr, const course& c)
+std::string access_expiry_text(const texts::localizer& tr, const course& course)
 {
     constexpr std::chrono::days near{7}; // the same period as the notification about the end of access
-    if (!c.access_until || *c.access_until - tr.now() > near)
+    if (!course.access_until || *course.access_until - tr.now() > near)
         return {};
-    return tr.text(
-        c.has_ended(tr.now()) ? say("Video access expired on {date}") : say("Videos available until {date}"),
-        {{"date",
-            c.has_ended(tr.now()) ? tr.format_day(*c.access_until) : tr.format_last_day(*c.access_until)}});
+    return tr.text(course.has_ended(tr.now()) ? say("Video access expired on {date}")
+                                              : say("Videos available until {date}"),
+        {{"date", course.has_ended(tr.now()) ? tr.format_day(*course.access_until)
+                                             : tr.format_last_day(*course.access_until)}});
 }
 
 } // namespace coursegate::courses

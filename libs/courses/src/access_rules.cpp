@@ -6,15 +6,15 @@
 
 namespace coursegate::courses {
 
-governing_rule rule_for(const lesson& l, const std::vector<access_rule>& rules)
+governing_rule rule_for(const lesson& target, const std::vector<access_rule>& rules)
 {
     const auto set_on = [&](std::string_view scope, auto fits) {
         return std::find_if(rules.begin(), rules.end(),
             [&](const access_rule& r) { return r.scope == scope && fits(r.scope_id); });
     };
-    auto found = set_on("lesson", [&](std::int64_t id) { return id == l.id; });
+    auto found = set_on("lesson", [&](std::int64_t id) { return id == target.id; });
     if (found == rules.end())
-        found = set_on("module", [&](std::int64_t id) { return id == l.module_id; });
+        found = set_on("module", [&](std::int64_t id) { return id == target.module_id; });
     if (found == rules.end())
         found = set_on("course", [](std::int64_t) { return true; });
 
@@ -22,10 +22,10 @@ governing_rule rule_for(const lesson& l, const std::vector<access_rule>& rules)
     // on_pass for a course or module means "each when it is passed", which can't be meant for a lesson without tasks.
     // Set on the lesson itself, it applies.
     const bool set_on_lesson = found != rules.end() && found->scope == "lesson";
-    const bool by_default = found == rules.end() ||
-                            (found->rule == rule_kind::on_pass && l.gradable_steps == 0 && !set_on_lesson);
+    const bool by_default = found == rules.end() || (found->rule == rule_kind::on_pass &&
+                                                        target.gradable_steps == 0 && !set_on_lesson);
     if (by_default) {
-        out.rule = l.gradable_steps == 0 ? rule_kind::with_previous : rule_kind::on_pass;
+        out.rule = target.gradable_steps == 0 ? rule_kind::with_previous : rule_kind::on_pass;
         out.scope = "default";
         return out;
     }
@@ -41,25 +41,25 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
 {
     std::vector<unlock_conditions> out;
     std::unordered_map<std::int64_t, std::size_t> positions;
-    for (const auto& l : structure) {
-        const auto rule = rule_for(l, rules);
-        unlock_conditions t;
-        t.lesson_id = l.id;
-        t.is_removed = l.is_removed;
-        t.has_tasks = l.gradable_steps > 0;
-        t.rule = rule.rule;
-        t.days = rule.days.value_or(0);
-        t.passes_too = rule.scope == "default";
-        if (t.rule == rule_kind::with_previous && !t.has_tasks)
-            t.begins_at = l.begins_at;
-        t.not_before = l.not_before();
-        positions.emplace(l.id, out.size());
-        out.push_back(t);
+    for (const auto& lesson : structure) {
+        const auto rule = rule_for(lesson, rules);
+        unlock_conditions conditions;
+        conditions.lesson_id = lesson.id;
+        conditions.is_removed = lesson.is_removed;
+        conditions.has_tasks = lesson.gradable_steps > 0;
+        conditions.rule = rule.rule;
+        conditions.days = rule.days.value_or(0);
+        conditions.passes_too = rule.scope == "default";
+        if (conditions.rule == rule_kind::with_previous && !conditions.has_tasks)
+            conditions.begins_at = lesson.begins_at;
+        conditions.not_before = lesson.not_before();
+        positions.emplace(lesson.id, out.size());
+        out.push_back(conditions);
     }
-    for (const auto& m : media)
-        if (const auto position = positions.find(m.lesson_id); position != positions.end()) {
+    for (const auto& part : media)
+        if (const auto position = positions.find(part.lesson_id); position != positions.end()) {
             out[position->second].has_video = true;
-            out[position->second].names_subscription |= m.subscription_code.has_value();
+            out[position->second].names_subscription |= part.subscription_code.has_value();
         }
     return out;
 }

@@ -17,16 +17,16 @@ const std::optional<std::string>& assigned_subscription(const access_trail& trai
 const trail_grant* grant_of_video(const access_trail& trail, const media_part& part, const std::string& video)
 {
     const trail_grant* former = nullptr;
-    for (const auto& g : trail.grants) {
-        if (g.state != grant_state::confirmed)
+    for (const auto& grant : trail.grants) {
+        if (grant.state != grant_state::confirmed)
             continue;
-        const bool has_video = std::ranges::find(g.videos, video) != g.videos.end();
+        const bool has_video = std::ranges::find(grant.videos, video) != grant.videos.end();
         // A replaced video may never have been in the group, so there the grant has to name it.
-        const bool is_in_group = g.has_group_code && video == part.boom_media;
-        if (g.subscription_code == assigned_subscription(trail, part) && (has_video || is_in_group))
-            return &g;
+        const bool is_in_group = grant.has_group_code && video == part.boom_media;
+        if (grant.subscription_code == assigned_subscription(trail, part) && (has_video || is_in_group))
+            return &grant;
         if (has_video)
-            former = &g;
+            former = &grant;
     }
     return former;
 }
@@ -35,9 +35,9 @@ const trail_grant* grant_of_video(const access_trail& trail, const media_part& p
 bool awaits_code(const access_trail& trail, const media_part& part)
 {
     return playing_grant(trail, part) == nullptr &&
-           std::ranges::any_of(trail.grants, [&](const trail_grant& g) {
-               return g.state == grant_state::confirmed &&
-                      g.subscription_code == assigned_subscription(trail, part);
+           std::ranges::any_of(trail.grants, [&](const trail_grant& grant) {
+               return grant.state == grant_state::confirmed &&
+                      grant.subscription_code == assigned_subscription(trail, part);
            });
 }
 
@@ -170,9 +170,9 @@ bool trail_student::is_unchecked(std::int64_t course_id) const
     return std::ranges::count(unchecked_courses, course_id) > 0;
 }
 
-std::string_view to_string(stage s)
+std::string_view to_string(stage current_stage)
 {
-    return base::name_of(s);
+    return base::name_of(current_stage);
 }
 
 const std::string& playing_video(const access_trail& trail, const media_part& part)
@@ -214,22 +214,22 @@ std::optional<base::time_point> unlock_date(const access_trail& trail)
     return add_days(*trail.enrollment->joined_at, *trail.rule.days);
 }
 
-std::string describe_decision(const access_trail& trail, const trail_decision& d)
+std::string describe_decision(const access_trail& trail, const trail_decision& decision)
 {
-    const auto why = parse_reason(d.reason);
+    const auto why = parse_reason(decision.reason);
     if (!why)
         return {};
     reason_details about;
     about.previous_id = trail.previous ? trail.previous->id : 0;
     about.days = trail.rule.days.value_or(0);
     about.opens_at = *why == reason::scheduled ? trail.current_verdict.not_before : unlock_date(trail);
-    about.by = d.by.value_or("?");
-    about.because = d.because.value_or("?");
+    about.by = decision.by.value_or("?");
+    about.because = decision.because.value_or("?");
     if (*why == reason::entitled) {
         about.by = trail.entitlement ? trail.entitlement->slice : "?";
         about.because = trail.entitlement ? trail.entitlement->source : "";
     }
-    about.has_lost_access = !d.open && trail.current_verdict.has_lost_access;
+    about.has_lost_access = !decision.open && trail.current_verdict.has_lost_access;
     return describe_decision(*why, about);
 }
 
@@ -267,15 +267,15 @@ stage stage_of(const access_trail& trail)
     return stage_of_reason(trail.current_verdict.missing.value_or(trail.current_verdict.reason), trail);
 }
 
-bool is_blocked_by_tasks(stage s)
+bool is_blocked_by_tasks(stage current_stage)
 {
-    return s == stage::waiting_for_review || s == stage::no_attempts_left || s == stage::tasks_not_open ||
-           s == stage::tasks_closed;
+    return current_stage == stage::waiting_for_review || current_stage == stage::no_attempts_left ||
+           current_stage == stage::tasks_not_open || current_stage == stage::tasks_closed;
 }
 
-std::vector<std::string> queues_for_stage(stage s)
+std::vector<std::string> queues_for_stage(stage current_stage)
 {
-    switch (s) {
+    switch (current_stage) {
     case stage::steps_missing:
     case stage::waiting_for_review:
     case stage::not_enrolled:

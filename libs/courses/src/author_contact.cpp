@@ -5,11 +5,11 @@
 
 namespace coursegate::courses {
 
-author_contact contact_of(const course& c)
+author_contact contact_of(const course& course)
 {
-    const auto& to = c.contact;
+    const auto& to = course.contact;
     if (to.empty())
-        return {{}, "/help/ask?course=" + std::to_string(c.id)};
+        return {{}, "/help/ask?course=" + std::to_string(course.id)};
     if (to.starts_with('@'))
         return {to, "https://t.me/" + to.substr(1)};
     if (const auto url = base::split_url(to); !url.scheme.empty())

@@ -5,24 +5,24 @@
 namespace coursegate::courses {
 
 std::optional<certificate_view> make_certificate_view(
-    const texts::localizer& tr, const std::optional<course_certificate>& c)
+    const texts::localizer& tr, const std::optional<course_certificate>& certificate)
 {
     using texts::say;
-    if (!c)
+    if (!certificate)
         return std::nullopt;
     const auto make_view = [&](std::string_view sentence, std::string_view action) {
-        return certificate_view{c->state, tr.text(sentence), tr.text(action), c->path};
+        return certificate_view{certificate->state, tr.text(sentence), tr.text(action), certificate->path};
     };
-    if (c->state == award_state::issued)
+    if (certificate->state == award_state::issued)
         return make_view(say("Your certificate is ready."), say("View your certificate"));
-    if (c->state == award_state::withdrawn)
+    if (certificate->state == award_state::withdrawn)
         return make_view(say("Your certificate has been revoked."), say("See why"));
-    if (c->missing == "exam")
+    if (certificate->missing == "exam")
         return make_view(say("Pass the exam to get your certificate."), say("Go to exam"));
-    if (c->missing == "purchase")
+    if (certificate->missing == "purchase")
         return make_view(
             say("You have earned a certificate, which is sold separately."), say("Get certificate"));
-    if (c->missing == "name")
+    if (certificate->missing == "name")
         return make_view(say("Enter the name to show on your certificate."), say("Get certificate"));
     return make_view(say("This course offers a certificate."), say("View requirements"));
 }

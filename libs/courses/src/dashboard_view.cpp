@@ -64,10 +64,10 @@ public:
         return out;
     }
 
-    course_view build(const student_course& c) const
+    course_view build(const student_course& studied) const
     {
         dashboard_view alone;
-        return build_course(c, alone);
+        return build_course(studied, alone);
     }
 
 private:
@@ -93,52 +93,56 @@ private:
         out.next = chooser.result();
         const auto here =
             chooser.first_locked_lesson() != 0 ? chooser.first_locked_lesson() : out.next.lesson_id;
-        for (auto& m : out.modules)
-            for (auto& l : m.lessons) {
-                if (l.lesson_id == out.next.lesson_id)
-                    out.card = next_step_card{l, card_label(out.next.what, l)};
-                m.expanded |= l.lesson_id == here;
-                l.expanded = l.lesson_id == here && out.next.lesson_id != 0 && here != out.next.lesson_id &&
-                             l.task_count.empty();
+        for (auto& section : out.modules)
+            for (auto& lesson : section.lessons) {
+                if (lesson.lesson_id == out.next.lesson_id)
+                    out.card = next_step_card{lesson, card_label(out.next.what, lesson)};
+                section.expanded |= lesson.lesson_id == here;
+                lesson.expanded = lesson.lesson_id == here && out.next.lesson_id != 0 &&
+                                  here != out.next.lesson_id && lesson.task_count.empty();
             }
     }
 
     bool can_connect() const { return !link_stepik_.empty() && !view_.student.courses_to_connect.empty(); }
-    bool must_connect(const student_course& c) const { return view_.student.must_connect_for(c.course.id); }
+    bool must_connect(const student_course& studied) const
+    {
+        return view_.student.must_connect_for(studied.course.id);
+    }
 
-    course_view build_course(const student_course& c, dashboard_view& whole) const
+    course_view build_course(const student_course& studied, dashboard_view& whole) const
     {
         course_view out;
-        out.course_id = c.course.id;
-        out.title = c.course.name();
-        out.end = access_expiry_text(tr_, c);
-        out.cover = c.syllabus->cover;
-        out.certificate = make_certificate_view(tr_, c.certificate);
-        out.last_synced_text = last_sync_text(c);
-        out.last_read_at = c.enrollment ? c.enrollment->last_read_at : std::nullopt;
-        const auto waits = view_.estimates.find(c.course.id);
-        const bool teaches = c.enrollment && c.enrollment->is_teacher; // there are no results to read
-        if (c.course.state == course_state::connected) {
+        out.course_id = studied.course.id;
+        out.title = studied.course.name();
+        out.end = access_expiry_text(tr_, studied);
+        out.cover = studied.syllabus->cover;
+        out.certificate = make_certificate_view(tr_, studied.certificate);
+        out.last_synced_text = last_sync_text(studied);
+        out.last_read_at = studied.enrollment ? studied.enrollment->last_read_at : std::nullopt;
+        const auto waits = view_.estimates.find(studied.course.id);
+        const bool teaches =
+            studied.enrollment && studied.enrollment->is_teacher; // there are no results to read
+        if (studied.course.state == course_state::connected) {
             out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches &&
-                                       !must_connect(c) && waits == view_.estimates.end();
+                                       !must_connect(studied) && waits == view_.estimates.end();
             if (waits != view_.estimates.end())
                 out.check = sync_wait_text(waits->second);
-            else if (!teaches && !must_connect(c))
-                out.check = sync_result_text(c);
+            else if (!teaches && !must_connect(studied))
+                out.check = sync_result_text(studied);
             whole.in_progress = whole.in_progress || waits != view_.estimates.end();
         }
 
-        next_action_chooser chooser(c, view_.now);
-        for_each_lesson(view_, c, [&](const visible_lesson& lesson) {
+        next_action_chooser chooser(studied, view_.now);
+        for_each_lesson(view_, studied, [&](const visible_lesson& lesson) {
             const auto& about = lesson.trail.lesson;
             if (out.modules.empty() || out.modules.back().module_id != about.module_id)
-                out.modules.push_back(begin_module(c, about));
-            auto& m = out.modules.back();
-            m.lessons.push_back(build_lesson_view(lesson));
+                out.modules.push_back(begin_module(studied, about));
+            auto& section = out.modules.back();
+            section.lessons.push_back(build_lesson_view(lesson));
             chooser.add(lesson);
-            m.progress.add(lesson);
+            section.progress.add(lesson);
             out.progress.add(lesson);
-            m.lessons.back().number = about.is_removed ? 0 : static_cast<int>(out.progress.lessons);
+            section.lessons.back().number = about.is_removed ? 0 : static_cast<int>(out.progress.lessons);
             whole.in_progress = whole.in_progress || lesson.seen == display_state::unlocking;
         });
         add_card(chooser, out);
@@ -149,31 +153,33 @@ private:
         out.progress.count = out.progress.count_text(tr_);
         if (!out.modules.empty())
             out.progress.label = out.progress.summary(tr_);
-        add_stepik_benefit(c, out);
-        out.lapse = make_expired_access_view(tr_, c);
+        add_stepik_benefit(studied, out);
+        out.lapse = make_expired_access_view(tr_, studied);
         return out;
     }
 
-    void add_stepik_benefit(const student_course& c, course_view& out) const
+    void add_stepik_benefit(const student_course& studied, course_view& out) const
     {
         // The card of a locked lesson already says what to do.
-        if (c.enrollment || c.course.archived_at || view_.student.is_unchecked(c.course.id) ||
+        if (studied.enrollment || studied.course.archived_at ||
+            view_.student.is_unchecked(studied.course.id) ||
             (out.card && out.card->lesson.state == display_state::locked))
             return;
-        const bool is_linked = view_.student.stepik_user_id && !must_connect(c);
+        const bool is_linked = view_.student.stepik_user_id && !must_connect(studied);
         if (!is_linked && link_stepik_.empty())
             return;
-        out.stepik_benefit = stepik_benefit_text(tr_, c);
+        out.stepik_benefit = stepik_benefit_text(tr_, studied);
         out.stepik_action = text(is_linked ? say("Enroll on Stepik") : say("Connect Stepik"));
-        out.stepik_link = is_linked ? stepik_course_link(c.course.id)
-                                    : std::string(must_connect(c) ? connect_stepik_path : link_stepik_);
+        out.stepik_link = is_linked ? stepik_course_link(studied.course.id)
+                                    : std::string(must_connect(studied) ? connect_stepik_path : link_stepik_);
     }
 
-    static module_view begin_module(const student_course& c, const courses::lesson& first)
+    static module_view begin_module(const student_course& studied, const courses::lesson& first)
     {
         module_view out;
         const auto is_inside = [&](const auto& l) { return l.lesson.module_id == first.module_id; };
-        out.lessons.reserve(static_cast<std::size_t>(std::ranges::count_if(c.syllabus->lessons, is_inside)));
+        out.lessons.reserve(
+            static_cast<std::size_t>(std::ranges::count_if(studied.syllabus->lessons, is_inside)));
         out.module_id = first.module_id;
         out.title = first.module_title.empty() ? std::to_string(first.module_id) : first.module_title;
         return out;
@@ -181,46 +187,47 @@ private:
 
     lesson_view build_lesson_view(const visible_lesson& lesson) const
     {
-        const auto& t = lesson.trail;
+        const auto& trail = lesson.trail;
         auto explanation = explain_access(
-            tr_, t, lesson.at, [this](base::time_point day) { return tr_.format_day(day); }, link_stepik_);
+            tr_, trail, lesson.at, [this](base::time_point day) { return tr_.format_day(day); },
+            link_stepik_);
         lesson_view out;
-        out.course_id = t.course.id;
-        out.lesson_id = t.lesson.id;
-        out.title = t.lesson.name();
-        out.path = lesson_path(t);
+        out.course_id = trail.course.id;
+        out.lesson_id = trail.lesson.id;
+        out.title = trail.lesson.name();
+        out.path = lesson_path(trail);
         out.state = lesson.seen;
         out.icon = icon_of(lesson.at);
         out.state_label = lesson.at == stage::no_video || lesson.at == stage::video_unavailable
                               ? text(state_label_of(lesson.at))
                               : state_labels_[static_cast<std::size_t>(lesson.seen)];
         out.sentence = std::move(explanation.sentence);
-        out.video = make_video_view(t, lesson.seen == display_state::open);
-        out.solved = t.progress ? t.progress->steps_passed : 0;
-        out.tasks = task_count_of(t);
-        out.is_done = t.progress && t.progress->passed;
-        out.has_extra_message = lesson.seen == display_state::open && has_extra_message(t);
+        out.video = make_video_view(trail, lesson.seen == display_state::open);
+        out.solved = trail.progress ? trail.progress->steps_passed : 0;
+        out.tasks = task_count_of(trail);
+        out.is_done = trail.progress && trail.progress->passed;
+        out.has_extra_message = lesson.seen == display_state::open && has_extra_message(trail);
         if (lesson.seen == display_state::open)
-            out.action = is_just_earned(t) ? text(say("Just unlocked")) : "";
+            out.action = is_just_earned(trail) ? text(say("Just unlocked")) : "";
         else if (!lesson.follows) {
             out.action = std::move(explanation.action);
             out.link = std::move(explanation.link).value_or("");
             out.to_author = explanation.to_author;
         }
         if (lesson.at == stage::steps_missing) {
-            if (!next_task_of(t).has_caveat())
+            if (!next_task_of(trail).has_caveat())
                 out.brief = text(say("Solve all tasks to unlock the video: {passed} of {total} so far."),
                     {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
             out.button = solve_;
             out.task_count = plural(say("{passed} of {n} task"), say("{passed} of {n} tasks"), out.tasks,
                 {{"passed", tr_.number(out.solved)}});
         }
-        if (out.to_author && t.course.contact.empty() && lesson.at != stage::no_code)
+        if (out.to_author && trail.course.contact.empty() && lesson.at != stage::no_code)
             out.button = text(say("Contact the author"));
-        if (lesson.at == stage::purchase_required && !needs_renewal(t, lesson.at))
+        if (lesson.at == stage::purchase_required && !needs_renewal(trail, lesson.at))
             out.brief = text(say("Buy to unlock the video."));
-        if (t.current_verdict.not_before && !t.course.archived_at)
-            add_unlock_date(t, out);
+        if (trail.current_verdict.not_before && !trail.course.archived_at)
+            add_unlock_date(trail, out);
         return out;
     }
 
@@ -246,48 +253,50 @@ private:
         return out;
     }
 
-    std::string last_sync_text(const student_course& c) const
+    std::string last_sync_text(const student_course& studied) const
     {
-        if (c.course.archived_at)
+        if (studied.course.archived_at)
             return text(say("This course is archived, so your progress is no longer synced."));
-        if (c.course.state == course_state::paused)
+        if (studied.course.state == course_state::paused)
             return text(say("The author has paused this course. Your progress will sync when it resumes."));
-        if (!view_.student.stepik_user_id || (!c.enrollment && must_connect(c)))
+        if (!view_.student.stepik_user_id || (!studied.enrollment && must_connect(studied)))
             return {};
-        if (c.enrollment && c.enrollment->is_teacher)
+        if (studied.enrollment && studied.enrollment->is_teacher)
             return {};
-        if (!c.enrollment || c.enrollment->left_at)
-            return !c.entitlements.empty() || view_.student.is_unchecked(c.course.id)
+        if (!studied.enrollment || studied.enrollment->left_at)
+            return !studied.entitlements.empty() || view_.student.is_unchecked(studied.course.id)
                        ? std::string()
                        : text(say("You are not enrolled in this course on Stepik."));
-        if (!c.enrollment->last_read_at)
+        if (!studied.enrollment->last_read_at)
             return text(say("Your progress has not synced from Stepik yet."));
-        const auto when = tr_.time_ago(*c.enrollment->last_read_at);
-        return c.reading && c.reading->ok
+        const auto when = tr_.time_ago(*studied.enrollment->last_read_at);
+        return studied.reading && studied.reading->ok
                    ? text(say("Progress synced {when}."), {{"when", when}})
                    : text(say("Stepik is currently unavailable. Your progress was last synced {when}."),
                          {{"when", when}});
     }
 
-    std::string sync_wait_text(const sync_estimate& e) const
+    std::string sync_wait_text(const sync_estimate& estimate) const
     {
-        return e.seconds ? plural(say("Refreshing your progress. About {n} second left."),
-                               say("Refreshing your progress. About {n} seconds left."), *e.seconds)
-                         : text(say("Your progress will sync as soon as Stepik is available again."));
+        return estimate.seconds
+                   ? plural(say("Refreshing your progress. About {n} second left."),
+                         say("Refreshing your progress. About {n} seconds left."), *estimate.seconds)
+                   : text(say("Your progress will sync as soon as Stepik is available again."));
     }
 
-    std::string sync_result_text(const student_course& c) const
+    std::string sync_result_text(const student_course& studied) const
     {
-        if (!c.last_check || !c.last_check->state.finished_at)
+        if (!studied.last_check || !studied.last_check->state.finished_at)
             return {};
-        const auto& outcome = c.last_check->state.outcome.value_or("");
+        const auto& outcome = studied.last_check->state.outcome.value_or("");
         if (outcome == "checked")
-            return text(say("Checked {when}."), {{"when", tr_.time_ago(*c.last_check->state.finished_at)}});
+            return text(
+                say("Checked {when}."), {{"when", tr_.time_ago(*studied.last_check->state.finished_at)}});
         if (outcome == "cooldown")
             return text(say("Your progress was just refreshed. Try again in a moment."));
         if (outcome == "not_enrolled")
             return text(say("You are not enrolled in this course on Stepik."));
-        if (c.enrollment && c.enrollment->last_read_at > c.last_check->state.finished_at)
+        if (studied.enrollment && studied.enrollment->last_read_at > studied.last_check->state.finished_at)
             return {}; // polling has made up for it
         return text(say("Stepik did not respond. Try again in a minute."));
     }
@@ -297,9 +306,9 @@ private:
         return tr_.text(msgid, args);
     }
     std::string plural(
-        std::string_view one, std::string_view many, std::int64_t n, const texts::values& args = {}) const
+        std::string_view one, std::string_view many, std::int64_t count, const texts::values& args = {}) const
     {
-        return tr_.plural(one, many, n, args);
+        return tr_.plural(one, many, count, args);
     }
 
     const texts::localizer& tr_;
@@ -312,15 +321,15 @@ private:
 } // namespace
 
 std::optional<expired_access_view> make_expired_access_view(
-    const texts::localizer& tr, const student_course& c)
+    const texts::localizer& tr, const student_course& studied)
 {
-    if (c.closure) {
-        auto why = explain_closure(tr, c.course, *c.closure);
-        if (c.course.contact.empty())
+    if (studied.closure) {
+        auto why = explain_closure(tr, studied.course, *studied.closure);
+        if (studied.course.contact.empty())
             why.action = tr.text(say("Contact the author"));
         return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
     }
-    const auto expired = find_expired_access(c, tr.now());
+    const auto expired = find_expired_access(studied, tr.now());
     if (!expired)
         return std::nullopt;
     auto why = explain_expired_access(tr, *expired);
@@ -346,9 +355,9 @@ dashboard_view make_dashboard_view(
 }
 
 course_view make_course_view(
-    const texts::localizer& tr, const student_snapshot& snapshot, const student_course& c)
+    const texts::localizer& tr, const student_snapshot& snapshot, const student_course& studied)
 {
-    return dashboard_builder(tr, snapshot, {}).build(c);
+    return dashboard_builder(tr, snapshot, {}).build(studied);
 }
 
 } // namespace coursegate::courses

@@ -5,9 +5,9 @@
 
 namespace coursegate::courses {
 
-std::string_view to_string(reason r)
+std::string_view to_string(reason value)
 {
-    return base::name_of(r);
+    return base::name_of(value);
 }
 
 std::optional<reason> parse_reason(std::string_view word)

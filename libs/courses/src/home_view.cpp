@@ -10,15 +10,16 @@ namespace {
 
 using texts::say;
 
-course_action main_action_of(const course_view& c)
+course_action main_action_of(const course_view& course)
 {
-    if (c.card && (c.card->lesson.state == display_state::open || !c.card->lesson.link.empty()))
+    if (course.card &&
+        (course.card->lesson.state == display_state::open || !course.card->lesson.link.empty()))
         return course_action::lesson;
-    if (c.certificate && c.certificate->is_reached())
+    if (course.certificate && course.certificate->is_reached())
         return course_action::certificate;
-    if (c.lapse && !c.lapse->link.empty())
+    if (course.lapse && !course.lapse->link.empty())
         return course_action::renewal;
-    return c.progress.is_complete() ? course_action::results : course_action::none;
+    return course.progress.is_complete() ? course_action::results : course_action::none;
 }
 
 void move_recordings(const texts::localizer& tr, std::vector<library_item>& items, course_view& into)

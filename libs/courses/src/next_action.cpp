@@ -65,14 +65,14 @@ bool is_set(const next_action& action)
 
 } // namespace
 
-bool comes_before(const next_action& a, const next_action& b)
+bool comes_before(const next_action& left, const next_action& right)
 {
     const auto rank = [](const next_action& action) {
         return std::tuple(action.is_studying(), is_set(action),
             -action.deadline.value_or(base::time_point::max()).time_since_epoch(), action.active_at,
             action.what);
     };
-    return rank(a) > rank(b);
+    return rank(left) > rank(right);
 }
 
 next_action_chooser::next_action_chooser(const student_course& course, base::time_point now)

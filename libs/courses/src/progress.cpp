@@ -10,19 +10,20 @@ using texts::say;
 
 void progress_count::add(const visible_lesson& lesson)
 {
-    const auto& t = lesson.trail;
-    counts_videos = !t.enrollment;
-    lessons += t.lesson.is_removed ? 0 : 1;
+    const auto& trail = lesson.trail;
+    counts_videos = !trail.enrollment;
+    lessons += trail.lesson.is_removed ? 0 : 1;
     open += lesson.seen == display_state::open ? 1 : 0;
-    const bool counts = counts_videos ? !t.media.empty() && !t.lesson.is_removed
-                                      : counts_for_finishing(t.lesson.gradable_steps, t.lesson.is_removed);
+    const bool counts = counts_videos
+                            ? !trail.media.empty() && !trail.lesson.is_removed
+                            : counts_for_finishing(trail.lesson.gradable_steps, trail.lesson.is_removed);
     if (!counts)
         return;
     ++passable;
-    if (counts_videos ? make_video_view(t, false).is_watched : t.progress && t.progress->passed)
+    if (counts_videos ? make_video_view(trail, false).is_watched : trail.progress && trail.progress->passed)
         ++passed;
-    if (t.closure && t.progress && t.progress->passed &&
-        t.progress->earliest_passed_at > t.closure->closed_at)
+    if (trail.closure && trail.progress && trail.progress->passed &&
+        trail.progress->earliest_passed_at > trail.closure->closed_at)
         has_passed_while_closed = true;
 }
 
@@ -55,15 +56,16 @@ std::string progress_count::summary(const texts::localizer& tr) const
     return passable == 0 ? unlocked : count_text(tr) + " · " + unlocked;
 }
 
-std::string stepik_benefit_text(const texts::localizer& tr, const student_course& c)
+std::string stepik_benefit_text(const texts::localizer& tr, const student_course& studied)
 {
     const auto has_tasks = [](const auto& l) {
         return counts_for_finishing(l.lesson.gradable_steps, l.lesson.is_removed);
     };
-    if (c.enrollment || c.entitlements.empty() || std::ranges::none_of(c.syllabus->lessons, has_tasks))
+    if (studied.enrollment || studied.entitlements.empty() ||
+        std::ranges::none_of(studied.syllabus->lessons, has_tasks))
         return {};
     return tr.text(
-        c.certificate
+        studied.certificate
             ? say("Your progress counts watched videos. With Stepik, you can also solve tasks and earn the certificate.")
             : say("Your progress counts watched videos. With Stepik, you can also solve tasks and have them checked."));
 }

@@ -19,9 +19,9 @@ std::string_view staff_sentence_for_queue(const access_trail& trail)
 }
 
 // Empty where the student's sentence addresses nobody, and so suits staff too.
-std::string_view staff_sentence_for_stage(stage s, const access_trail& trail)
+std::string_view staff_sentence_for_stage(stage current_stage, const access_trail& trail)
 {
-    switch (s) {
+    switch (current_stage) {
     case stage::open:
         return std::ranges::any_of(trail.grants, &trail_grant::has_no_devices)
                    ? say("The video is unlocked, but the student has reached the device limit.")
@@ -93,20 +93,21 @@ bool is_generated_reason(const std::string& reason)
 
 } // namespace
 
-std::string explain_access_to_staff(const texts::localizer& tr, access_trail trail, stage s)
+std::string explain_access_to_staff(const texts::localizer& tr, access_trail trail, stage current_stage)
 {
     std::string out;
     if (!trail.closure && trail.current_verdict.has_lost_access)
         out = tr.text(say("The student’s access has ended.")) + " ";
     trail.current_verdict.has_lost_access = false; // else explain_access() says so again, to the student
-    const auto sentence = staff_sentence_for_stage(s, trail);
+    const auto sentence = staff_sentence_for_stage(current_stage, trail);
     if (sentence.empty())
-        return out + explain_access(tr, trail, s, [&](base::time_point day) {
+        return out + explain_access(tr, trail, current_stage, [&](base::time_point day) {
             return tr.format_day(day);
         }).sentence;
     out += tr.text(sentence,
         {{"lesson", trail.lesson.name()}, {"previous", trail.previous ? trail.previous->name() : ""}});
-    if (const auto note = unlock_date_note(tr, trail); !note.empty() && s != stage::no_attempts_left)
+    if (const auto note = unlock_date_note(tr, trail);
+        !note.empty() && current_stage != stage::no_attempts_left)
         out += " " + note;
     return out;
 }

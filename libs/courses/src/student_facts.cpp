@@ -167,13 +167,13 @@ student_course read_course(const pqxx::row& row)
     if (const auto closed_at = db::get_optional<base::time_point>(row, "closed_at"))
         out.closure = course_closure{*closed_at, db::get_optional<std::string>(row, "closure_message")};
     if (db::get<bool>(row, "enrolled")) {
-        auto& e = out.enrollment.emplace();
-        e.date_joined = db::get_optional<base::time_point>(row, "date_joined");
-        e.joined_at = db::get_optional<base::time_point>(row, "joined_at");
-        e.last_read_at = db::get_optional<base::time_point>(row, "last_read_at");
-        e.last_viewed = db::get_optional<base::time_point>(row, "last_viewed");
-        e.left_at = db::get_optional<base::time_point>(row, "left_at");
-        e.is_teacher = db::get<bool>(row, "is_teacher");
+        auto& enrollment = out.enrollment.emplace();
+        enrollment.date_joined = db::get_optional<base::time_point>(row, "date_joined");
+        enrollment.joined_at = db::get_optional<base::time_point>(row, "joined_at");
+        enrollment.last_read_at = db::get_optional<base::time_point>(row, "last_read_at");
+        enrollment.last_viewed = db::get_optional<base::time_point>(row, "last_viewed");
+        enrollment.left_at = db::get_optional<base::time_point>(row, "left_at");
+        enrollment.is_teacher = db::get<bool>(row, "is_teacher");
     }
     if (const auto all = db::get_optional<std::string>(row, "entitlements"))
         out.entitlements = parse_entitlements(*all);
@@ -218,17 +218,18 @@ private:
     {
         constexpr std::size_t width = 7;
         const auto numbers = read_array<std::int64_t>("progress");
-        for (const auto* n = numbers.data(); n != numbers.data() + numbers.size(); n += width) {
-            const auto position = into_.syllabus->index_by_lesson.find(n[0]);
+        for (const auto* record = numbers.data(); record != numbers.data() + numbers.size(); record += width)
+        {
+            const auto position = into_.syllabus->index_by_lesson.find(record[0]);
             if (position == into_.syllabus->index_by_lesson.end())
                 continue;
-            auto& p = into_.lessons[position->second].progress.emplace();
-            p.passed = n[1] != 0;
-            p.steps_passed = static_cast<int>(n[2]);
-            p.steps_total = static_cast<int>(n[3]);
-            p.backfill = n[4] != 0;
-            p.earliest_passed_at = time_from_microseconds(n[5]);
-            p.in_review = !p.passed && n[6] != 0;
+            auto& progress = into_.lessons[position->second].progress.emplace();
+            progress.passed = record[1] != 0;
+            progress.steps_passed = static_cast<int>(record[2]);
+            progress.steps_total = static_cast<int>(record[3]);
+            progress.backfill = record[4] != 0;
+            progress.earliest_passed_at = time_from_microseconds(record[5]);
+            progress.in_review = !progress.passed && record[6] != 0;
         }
     }
 
@@ -291,17 +292,17 @@ private:
         const auto open_in_group = read_array<std::int64_t>("open_in_group");
         const auto open_videos = read_array<std::string>("open_videos");
         for (std::size_t i = 0; i < open.size(); ++i) {
-            auto* l = find_lesson(open[i]);
-            if (l == nullptr)
+            auto* lesson = find_lesson(open[i]);
+            if (lesson == nullptr)
                 continue;
-            auto& g = l->grants.emplace_back();
-            g.state = grant_state::confirmed;
-            g.subscription_code = std::move(open_in[i]);
-            g.confirmed_at = time_from_microseconds(open_since[i]);
-            g.has_group_code = open_in_group[i] != 0;
-            g.videos = split_videos(open_videos[i]);
-            g.entitled_by = std::move(open_entitled_by[i]);
-            g.is_revoked = open_revoked[i] != 0;
+            auto& grant = lesson->grants.emplace_back();
+            grant.state = grant_state::confirmed;
+            grant.subscription_code = std::move(open_in[i]);
+            grant.confirmed_at = time_from_microseconds(open_since[i]);
+            grant.has_group_code = open_in_group[i] != 0;
+            grant.videos = split_videos(open_videos[i]);
+            grant.entitled_by = std::move(open_entitled_by[i]);
+            grant.is_revoked = open_revoked[i] != 0;
         }
         if (const auto text = db::get_optional<std::string>(row_, "not_open"))
             for (const auto& g : nlohmann::json::parse(*text))
@@ -313,15 +314,16 @@ private:
     {
         constexpr std::size_t width = 6;
         const auto numbers = read_array<std::int64_t>("watching");
-        for (const auto* n = numbers.data(); n != numbers.data() + numbers.size(); n += width) {
-            const auto index = into_.syllabus->index_by_lesson.find(n[0]);
+        for (const auto* record = numbers.data(); record != numbers.data() + numbers.size(); record += width)
+        {
+            const auto index = into_.syllabus->index_by_lesson.find(record[0]);
             if (index == into_.syllabus->index_by_lesson.end())
                 continue;
-            trail_watching watching{static_cast<int>(n[1]), static_cast<int>(n[2]), n[3] != 0,
-                base::time_point(base::duration(n[4]))};
+            trail_watching watching{static_cast<int>(record[1]), static_cast<int>(record[2]), record[3] != 0,
+                base::time_point(base::duration(record[4]))};
             for (const auto& video : into_.syllabus->lessons[index->second].media)
                 if (video.part == watching.part && !video.awaits_replacement() &&
-                    is_other_recording(video.seconds.value_or(0), static_cast<int>(n[5])))
+                    is_other_recording(video.seconds.value_or(0), static_cast<int>(record[5])))
                     watching.position = 0;
             into_.lessons[index->second].watching.push_back(watching);
         }
@@ -355,11 +357,11 @@ private:
     student_course& into_;
 };
 
-bool waits_for_provider(const student_lesson& l)
+bool waits_for_provider(const student_lesson& lesson)
 {
-    return std::any_of(l.grants.begin(), l.grants.end(), [](const trail_grant& g) {
-        return g.state == grant_state::pending || g.state == grant_state::failed ||
-               (g.state == grant_state::confirmed && g.videos.empty() && !g.has_group_code);
+    return std::any_of(lesson.grants.begin(), lesson.grants.end(), [](const trail_grant& grant) {
+        return grant.state == grant_state::pending || grant.state == grant_state::failed ||
+               (grant.state == grant_state::confirmed && grant.videos.empty() && !grant.has_group_code);
     });
 }
 
@@ -387,37 +389,37 @@ bool add_row(
     out.unchecked_courses = db::get<std::vector<std::int64_t>>(row, "unchecked_courses");
     if (row["course_id"].is_null())
         return true;
-    auto& c = out.courses.emplace_back(read_course(row));
+    auto& studied = out.courses.emplace_back(read_course(row));
     const auto version = db::get<std::string>(row, "syllabus");
-    c.syllabus = tx.shared_instance<syllabus_cache>().find(c.course.id, version);
-    if (!c.syllabus && at_once)
+    studied.syllabus = tx.shared_instance<syllabus_cache>().find(studied.course.id, version);
+    if (!studied.syllabus && at_once)
         return false;
-    if (!c.syllabus)
-        c.syllabus = read_syllabus(tx, c.course, version);
-    lesson_facts_reader(row, c);
+    if (!studied.syllabus)
+        studied.syllabus = read_syllabus(tx, studied.course, version);
+    lesson_facts_reader(row, studied);
     if (const auto history = db::get_optional<std::string>(row, "history"))
-        c.held = replay_unlocks(parse_unlock_history(*history), c.syllabus->moves);
+        studied.held = replay_unlocks(parse_unlock_history(*history), studied.syllabus->moves);
 
     // Facts that few students have need extra statements.
     const auto last_check = db::get_optional<base::uuid>(row, "last_check");
-    const bool waits = std::any_of(c.lessons.begin(), c.lessons.end(), waits_for_provider);
+    const bool waits = std::any_of(studied.lessons.begin(), studied.lessons.end(), waits_for_provider);
     const bool lacks_devices = db::get<bool>(row, "lacks_devices");
-    const bool teaches = c.enrollment && c.enrollment->is_teacher;
+    const bool teaches = studied.enrollment && studied.enrollment->is_teacher;
     if (last_check && at_once)
         return false;
     if (teaches)
-        c.may_open_own = db::get<bool>(tx.exec(select_may_open, user_id, c.course.id)[0], "may");
+        studied.may_open_own = db::get<bool>(tx.exec(select_may_open, user_id, studied.course.id)[0], "may");
     if (lacks_devices) {
         std::vector<std::vector<trail_grant>*> all;
-        for (auto& l : c.lessons)
+        for (auto& l : studied.lessons)
             all.push_back(&l.grants);
-        mark_device_limit_reached(tx, user_id, c.course.id, all);
+        mark_device_limit_reached(tx, user_id, studied.course.id, all);
     }
     if (last_check)
-        c.last_check = {*last_check, find_sync_request(tx, *last_check).value_or(sync_state())};
+        studied.last_check = {*last_check, find_sync_request(tx, *last_check).value_or(sync_state())};
     if (waits)
-        for (const auto& health : tx.exec(select_provider, c.course.id)) {
-            auto& p = c.provider.emplace();
+        for (const auto& health : tx.exec(select_provider, studied.course.id)) {
+            auto& p = studied.provider.emplace();
             p.ok = db::get<bool>(health, "ok");
             p.is_paused = db::get<bool>(health, "is_paused");
         }
@@ -429,10 +431,10 @@ facts_by_student read_students(
 {
     facts_by_student out;
     const auto rows = tx.exec(with_home_items ? select_students_at_home : select_students, user_ids);
-    for (const auto& r : rows) {
-        const auto id = db::get<base::uuid>(r, "user_id");
+    for (const auto& row : rows) {
+        const auto id = db::get<base::uuid>(row, "user_id");
         auto& facts = out.try_emplace(id, student_facts()).first->second;
-        if (facts && !add_row(tx, r, id, at_once, *facts))
+        if (facts && !add_row(tx, row, id, at_once, *facts))
             facts.reset();
     }
     if (with_home_items)
@@ -442,10 +444,11 @@ facts_by_student read_students(
 
 } // namespace
 
-void read_held_lessons(db::transaction& tx, const base::uuid& user_id, student_course& c)
+void read_held_lessons(db::transaction& tx, const base::uuid& user_id, student_course& studied)
 {
-    const auto history = db::get<std::string>(tx.exec(select_history, user_id, c.course.id)[0], "history");
-    c.held = replay_unlocks(parse_unlock_history(history), c.syllabus->moves);
+    const auto history =
+        db::get<std::string>(tx.exec(select_history, user_id, studied.course.id)[0], "history");
+    studied.held = replay_unlocks(parse_unlock_history(history), studied.syllabus->moves);
 }
 
 void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id,

@@ -15,9 +15,9 @@ namespace {
 
 using texts::say;
 
-display_state display_state_of(stage s)
+display_state display_state_of(stage current_stage)
 {
-    switch (s) {
+    switch (current_stage) {
     case stage::open:
         return display_state::open;
     case stage::pending:
@@ -45,34 +45,34 @@ student_snapshot make_snapshot(const base::uuid& user_id, student_facts known)
 }
 
 // The facts common to all lessons of a course; the caller fills in the rest for each lesson.
-access_trail make_base_trail(const student_snapshot& snapshot, const student_course& c)
+access_trail make_base_trail(const student_snapshot& snapshot, const student_course& studied)
 {
     access_trail out;
     out.now = snapshot.now;
     out.student = snapshot.student;
-    out.course = c.course;
-    out.enrollment = c.enrollment;
-    out.may_open_own = c.may_open_own;
-    out.reading = c.reading;
-    out.provider = c.provider;
-    out.closure = c.closure;
-    out.expired = find_expired_access(c, snapshot.now);
+    out.course = studied.course;
+    out.enrollment = studied.enrollment;
+    out.may_open_own = studied.may_open_own;
+    out.reading = studied.reading;
+    out.provider = studied.provider;
+    out.closure = studied.closure;
+    out.expired = find_expired_access(studied, snapshot.now);
     return out;
 }
 
-void apply_verdict(access_trail& trail, const student_course& c, const verdict& decision)
+void apply_verdict(access_trail& trail, const student_course& studied, const verdict& decision)
 {
     trail.current_verdict = decision;
     trail.course.access_until = decision.ends_at;
     trail.entitlement.reset();
     if (decision.entitlement)
-        trail.entitlement = c.entitlements[*decision.entitlement];
+        trail.entitlement = studied.entitlements[*decision.entitlement];
 }
 
-std::optional<trail_decision> manual_decision_of(const student_course& c, std::int64_t lesson_id)
+std::optional<trail_decision> manual_decision_of(const student_course& studied, std::int64_t lesson_id)
 {
-    const auto held = c.held.find(lesson_id);
-    if (held == c.held.end() || !held->second.decision)
+    const auto held = studied.held.find(lesson_id);
+    if (held == studied.held.end() || !held->second.decision)
         return std::nullopt;
     const auto& request = *held->second.decision;
     const bool is_grant = request.kind == manual_request_kind::grant;
@@ -103,10 +103,10 @@ async::task<student_snapshot> load_from_one_snapshot(
 student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& user_id, bool with_home_items)
 {
     auto out = make_snapshot(user_id, *load_student_facts(tx, user_id, false, with_home_items));
-    for (const auto& c : out.courses)
-        if (c.last_check && !c.last_check->state.finished_at)
-            out.estimates.emplace(
-                c.course.id, estimate_sync(load_recent_syncs(tx, c.course.id, c.last_check->request_id)));
+    for (const auto& studied : out.courses)
+        if (studied.last_check && !studied.last_check->state.finished_at)
+            out.estimates.emplace(studied.course.id,
+                estimate_sync(load_recent_syncs(tx, studied.course.id, studied.last_check->request_id)));
     return out;
 }
 
@@ -157,9 +157,9 @@ async::task<student_snapshot> snapshot_loader::load(const base::uuid& user_id)
     co_return co_await load_from_one_snapshot(db_, user_id, with_home_items_);
 }
 
-std::string_view style_of(display_state l)
+std::string_view style_of(display_state state)
 {
-    switch (l) {
+    switch (state) {
     case display_state::open:
         return "open";
     case display_state::unlocking:
@@ -170,9 +170,9 @@ std::string_view style_of(display_state l)
     return "locked";
 }
 
-std::string_view state_label_of(display_state l)
+std::string_view state_label_of(display_state state)
 {
-    switch (l) {
+    switch (state) {
     case display_state::open:
         return say("unlocked");
     case display_state::unlocking:
@@ -183,73 +183,74 @@ std::string_view state_label_of(display_state l)
     return say("locked");
 }
 
-std::string_view icon_of(stage s)
+std::string_view icon_of(stage current_stage)
 {
-    if (s == stage::no_video || s == stage::video_unavailable)
+    if (current_stage == stage::no_video || current_stage == stage::video_unavailable)
         return "no-video";
-    const auto state = display_state_of(s);
+    const auto state = display_state_of(current_stage);
     return state == display_state::open ? "play" : state == display_state::unlocking ? "sync" : "lock";
 }
 
-std::string_view state_label_of(stage s)
+std::string_view state_label_of(stage current_stage)
 {
-    if (s == stage::no_video)
+    if (current_stage == stage::no_video)
         return say("no video yet");
-    if (s == stage::video_unavailable)
+    if (current_stage == stage::video_unavailable)
         return say("video unavailable");
-    return state_label_of(display_state_of(s));
+    return state_label_of(display_state_of(current_stage));
 }
 
-student_status student_status_of(const trail_student& who, const student_course& c)
+student_status student_status_of(const trail_student& who, const student_course& studied)
 {
     student_status out;
     out.has_account = who.user_id.has_value();
     out.stepik_user_id = who.stepik_user_id;
     out.has_code = who.has_code;
-    if (c.enrollment) {
-        out.has_left = c.enrollment->left_at.has_value();
-        out.teaches = c.enrollment->is_teacher;
+    if (studied.enrollment) {
+        out.has_left = studied.enrollment->left_at.has_value();
+        out.teaches = studied.enrollment->is_teacher;
         if (!out.teaches)
-            out.joined_at = c.enrollment->joined_at;
+            out.joined_at = studied.enrollment->joined_at;
     }
-    out.lessons.resize(c.lessons.size());
-    for (std::size_t i = 0; i < c.lessons.size(); ++i) {
-        const auto& lesson = c.lessons[i];
+    out.lessons.resize(studied.lessons.size());
+    for (std::size_t i = 0; i < studied.lessons.size(); ++i) {
+        const auto& lesson = studied.lessons[i];
         auto& status = out.lessons[i];
         status.passed = lesson.progress && lesson.progress->passed;
         status.in_review = lesson.progress && lesson.progress->in_review;
         status.confirmed = std::ranges::any_of(lesson.grants, [](const trail_grant& grant) {
             return grant.state == grant_state::confirmed && !grant.is_revoked;
         });
-        apply_history(c.held, c.syllabus->lessons[i].lesson.id, status);
+        apply_history(studied.held, studied.syllabus->lessons[i].lesson.id, status);
     }
-    out.entitlements = c.entitlements;
-    out.own_end = c.own_end;
-    out.is_closed = c.closure.has_value();
+    out.entitlements = studied.entitlements;
+    out.own_end = studied.own_end;
+    out.is_closed = studied.closure.has_value();
     return out;
 }
 
-std::optional<base::time_point> access_expired_at(const student_course& c, base::time_point now)
+std::optional<base::time_point> access_expired_at(const student_course& studied, base::time_point now)
 {
     const auto holds = [now](const entitlement& e) { return e.is_active_at(now); };
-    auto end = c.own_end ? c.own_end : c.course.access_until;
-    if (std::ranges::any_of(c.entitlements, holds)) // a purchase lasts up to the later of the two dates
-        end = c.course.access_until ? std::max(c.course.access_until, c.own_end) : std::nullopt;
+    auto end = studied.own_end ? studied.own_end : studied.course.access_until;
+    if (std::ranges::any_of(studied.entitlements, holds)) // a purchase lasts up to the later of the two dates
+        end = studied.course.access_until ? std::max(studied.course.access_until, studied.own_end)
+                                          : std::nullopt;
     return end && *end <= now ? end : std::nullopt;
 }
 
-std::string access_expiry_text(const texts::localizer& tr, const student_course& c)
+std::string access_expiry_text(const texts::localizer& tr, const student_course& studied)
 {
-    if (c.closure)
+    if (studied.closure)
         return tr.text(say("Closed by the author"));
-    auto seen = c.course;
+    auto seen = studied.course;
     const auto end_of = [&](std::int64_t lesson_id) {
-        return end_of_access(c.course, c.own_end, c.entitlements, lesson_id, tr.now());
+        return end_of_access(studied.course, studied.own_end, studied.entitlements, lesson_id, tr.now());
     };
     seen.access_until = end_of(0);
     const auto out = access_expiry_text(tr, seen);
     const auto lasts_longer = [&](const entitlement& e) { return end_of(e.lesson_id) != seen.access_until; };
-    return !out.empty() && std::ranges::any_of(c.entitlements, lasts_longer)
+    return !out.empty() && std::ranges::any_of(studied.entitlements, lasts_longer)
                ? tr.text(say("{end}, except purchased or gifted videos"), {{"end", out}})
                : out;
 }
@@ -257,27 +258,27 @@ std::string access_expiry_text(const texts::localizer& tr, const student_course&
 void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
 {
     const auto& who = trail.student;
-    const auto& c = trail.course;
-    trail.course.reserved = load_reservation(tx, c.id);
+    const auto& course = trail.course;
+    trail.course.reserved = load_reservation(tx, course.id);
     student_course there;
     if (who.user_id) {
         auto facts = load_student_facts(tx, *who.user_id, false);
         trail.student.courses_to_connect = facts->courses_to_connect;
         trail.student.unchecked_courses = facts->unchecked_courses;
         for (auto& known : facts->courses)
-            if (known.course.id == c.id)
+            if (known.course.id == course.id)
                 there = std::move(known);
     }
     if (!there.syllabus) { // as far as we know, the student is not in this course
-        there.course = c;
+        there.course = course;
         there.enrollment = trail.enrollment;
-        there.syllabus = read_syllabus(tx, c, "");
+        there.syllabus = read_syllabus(tx, course, "");
         there.lessons.resize(there.syllabus->lessons.size());
         if (who.user_id)
             read_held_lessons(tx, *who.user_id, there);
     }
     const auto verdicts =
-        evaluate_access(c, there.syllabus->terms, student_status_of(who, there), base::now());
+        evaluate_access(course, there.syllabus->terms, student_status_of(who, there), base::now());
     trail.closure = there.closure;
     trail.expired = find_expired_access(there, base::now());
     apply_verdict(trail, there, verdicts.at(there.syllabus->index_by_lesson.at(trail.lesson.id)));
@@ -292,34 +293,34 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
     });
 }
 
-void for_each_lesson(const student_snapshot& snapshot, const student_course& c,
+void for_each_lesson(const student_snapshot& snapshot, const student_course& studied,
     const std::function<void(const visible_lesson&)>& show, std::int64_t named)
 {
-    auto t = make_base_trail(snapshot, c);
-    const auto verdicts =
-        evaluate_access(c.course, c.syllabus->terms, student_status_of(snapshot.student, c), snapshot.now);
-    for (std::size_t i = 0; i < c.lessons.size(); ++i) {
-        const auto& l = c.syllabus->lessons[i];
-        t.lesson = l.lesson;
-        t.rule = l.rule;
-        apply_verdict(t, c, verdicts[i]);
-        t.media = l.media;
-        t.progress = c.lessons[i].progress;
-        t.decision = manual_decision_of(c, l.lesson.id);
-        t.grants = c.lessons[i].grants;
-        t.watching = c.lessons[i].watching;
-        const auto at = stage_of(t);
+    auto trail = make_base_trail(snapshot, studied);
+    const auto verdicts = evaluate_access(
+        studied.course, studied.syllabus->terms, student_status_of(snapshot.student, studied), snapshot.now);
+    for (std::size_t i = 0; i < studied.lessons.size(); ++i) {
+        const auto& lesson = studied.syllabus->lessons[i];
+        trail.lesson = lesson.lesson;
+        trail.rule = lesson.rule;
+        apply_verdict(trail, studied, verdicts[i]);
+        trail.media = lesson.media;
+        trail.progress = studied.lessons[i].progress;
+        trail.decision = manual_decision_of(studied, lesson.lesson.id);
+        trail.grants = studied.lessons[i].grants;
+        trail.watching = studied.lessons[i].watching;
+        const auto at = stage_of(trail);
         // The student only has to wait: the lesson unlocks with the previous lesson, which is unlocked or unlocking.
-        const bool follows = at == stage::waits_for_previous && t.current_verdict.basis;
+        const bool follows = at == stage::waits_for_previous && trail.current_verdict.basis;
         const auto seen = follows ? display_state::unlocking : display_state_of(at);
-        if (l.lesson.is_removed && seen == display_state::locked && at != stage::video_unavailable &&
-            l.lesson.id != named)
+        if (lesson.lesson.is_removed && seen == display_state::locked && at != stage::video_unavailable &&
+            lesson.lesson.id != named)
             continue; // the lesson has left the course and is not unlocked for this student
-        show({t, at, seen, follows});
-        if (l.lesson.is_removed)
+        show({trail, at, seen, follows});
+        if (lesson.lesson.is_removed)
             continue;
-        t.previous = l.lesson;
-        t.is_previous_blocked = is_blocked(t);
+        trail.previous = lesson.lesson;
+        trail.is_previous_blocked = is_blocked(trail);
     }
 }
 

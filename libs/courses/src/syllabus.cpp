@@ -65,22 +65,22 @@ std::string first_poster_as_cover(const syllabus& course)
 std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course_id)
 {
     std::vector<lesson> out;
-    for (const auto& r : tx.exec(select_structure, course_id)) {
-        lesson l;
-        l.id = db::get<std::int64_t>(r, "lesson_id");
-        l.title = db::get_optional<std::string>(r, "lesson_title").value_or("");
-        l.position = db::get<int>(r, "lesson_position");
-        l.module_id = db::get<std::int64_t>(r, "module_id");
-        l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
-        l.module_position = db::get<int>(r, "module_position");
-        l.gradable_steps = db::get<int>(r, "gradable_steps");
-        l.is_removed = db::get<bool>(r, "is_removed");
-        l.begins_at = db::get_optional<base::time_point>(r, "begins_at");
-        l.closes_at = db::get_optional<base::time_point>(r, "closes_at");
-        l.own_date = db::get_optional<base::time_point>(r, "own_date");
-        l.module_date = db::get_optional<base::time_point>(r, "module_date");
-        l.is_free = db::get<bool>(r, "is_free");
-        out.push_back(std::move(l));
+    for (const auto& row : tx.exec(select_structure, course_id)) {
+        lesson lesson;
+        lesson.id = db::get<std::int64_t>(row, "lesson_id");
+        lesson.title = db::get_optional<std::string>(row, "lesson_title").value_or("");
+        lesson.position = db::get<int>(row, "lesson_position");
+        lesson.module_id = db::get<std::int64_t>(row, "module_id");
+        lesson.module_title = db::get_optional<std::string>(row, "module_title").value_or("");
+        lesson.module_position = db::get<int>(row, "module_position");
+        lesson.gradable_steps = db::get<int>(row, "gradable_steps");
+        lesson.is_removed = db::get<bool>(row, "is_removed");
+        lesson.begins_at = db::get_optional<base::time_point>(row, "begins_at");
+        lesson.closes_at = db::get_optional<base::time_point>(row, "closes_at");
+        lesson.own_date = db::get_optional<base::time_point>(row, "own_date");
+        lesson.module_date = db::get_optional<base::time_point>(row, "module_date");
+        lesson.is_free = db::get<bool>(row, "is_free");
+        out.push_back(std::move(lesson));
     }
     return out;
 }
@@ -88,12 +88,12 @@ std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course
 std::vector<media_part> load_course_media(db::transaction& tx, std::int64_t course_id)
 {
     std::vector<media_part> out;
-    for (const auto& r : tx.exec(select_media, course_id)) {
-        auto m = db::read<media_part>(r);
-        m.status = parse_video_status(db::get<std::string>(r, "status"));
-        if (const auto poster = db::get_optional<std::string>(r, "poster_id"))
-            m.poster = "/posters/" + *poster;
-        out.push_back(std::move(m));
+    for (const auto& row : tx.exec(select_media, course_id)) {
+        auto part = db::read<media_part>(row);
+        part.status = parse_video_status(db::get<std::string>(row, "status"));
+        if (const auto poster = db::get_optional<std::string>(row, "poster_id"))
+            part.poster = "/posters/" + *poster;
+        out.push_back(std::move(part));
     }
     return out;
 }
@@ -125,57 +125,57 @@ std::shared_ptr<const syllabus> syllabus_cache::find(std::int64_t course_id, con
 }
 
 void syllabus_cache::put(
-    std::int64_t course_id, const std::string& version, std::shared_ptr<const syllabus> s)
+    std::int64_t course_id, const std::string& version, std::shared_ptr<const syllabus> contents)
 {
     const std::lock_guard lock(mutex_);
-    all_[course_id] = {version, std::move(s)};
+    all_[course_id] = {version, std::move(contents)};
 }
 
 std::shared_ptr<const syllabus> read_syllabus(
-    db::transaction& tx, const course& c, const std::string& version)
+    db::transaction& tx, const course& course, const std::string& version)
 {
     const auto out = std::make_shared<syllabus>();
-    const auto rules = load_access_rules(tx, c.id);
-    const auto structure = load_course_lessons(tx, c.id);
-    const auto media = load_course_media(tx, c.id);
-    out->moves = load_video_moves(tx, c.id);
+    const auto rules = load_access_rules(tx, course.id);
+    const auto structure = load_course_lessons(tx, course.id);
+    const auto media = load_course_media(tx, course.id);
+    out->moves = load_video_moves(tx, course.id);
     out->terms = unlock_conditions_of(structure, rules, media);
     for (const auto& l : structure) {
         out->index_by_lesson.emplace(l.id, out->lessons.size());
         out->lessons.push_back({l, rule_for(l, rules)});
     }
-    for (const auto& m : media)
-        if (const auto location = out->index_by_lesson.find(m.lesson_id);
+    for (const auto& part : media)
+        if (const auto location = out->index_by_lesson.find(part.lesson_id);
             location != out->index_by_lesson.end())
-            out->lessons[location->second].media.push_back(m);
+            out->lessons[location->second].media.push_back(part);
     std::vector<std::size_t> with_hidden_tasks;
-    for (const auto& r : tx.exec(select_steps, c.id)) {
-        const auto location = out->index_by_lesson.find(db::get<std::int64_t>(r, "lesson_id"));
+    for (const auto& row : tx.exec(select_steps, course.id)) {
+        const auto location = out->index_by_lesson.find(db::get<std::int64_t>(row, "lesson_id"));
         if (location == out->index_by_lesson.end())
             continue;
-        if (!db::get<bool>(r, "is_enabled")) {
-            if (db::get<bool>(r, "gradable"))
+        if (!db::get<bool>(row, "is_enabled")) {
+            if (db::get<bool>(row, "gradable"))
                 with_hidden_tasks.push_back(location->second);
             continue;
         }
-        const trail_progress::missing_step task{.step_id = db::get<std::int64_t>(r, "step_id"),
-            .position = db::get<int>(r, "position"),
-            .is_reviewed = db::get<bool>(r, "is_reviewed"),
-            .max_submissions = db::get<int>(r, "max_submissions")};
+        const trail_progress::missing_step task{.step_id = db::get<std::int64_t>(row, "step_id"),
+            .position = db::get<int>(row, "position"),
+            .is_reviewed = db::get<bool>(row, "is_reviewed"),
+            .max_submissions = db::get<int>(row, "max_submissions")};
         out->steps.emplace(task.step_id, syllabus::step{location->second, task});
         auto& first = out->lessons[location->second].first_task;
-        if (db::get<bool>(r, "gradable") && (!first || (first->is_reviewed && !task.is_reviewed)))
+        if (db::get<bool>(row, "gradable") && (!first || (first->is_reviewed && !task.is_reviewed)))
             first = task; // as next_task_of() would choose
     }
     // A student who sees none of a lesson's tasks must not be told to solve them. Its rule stays the same.
     for (const auto index : with_hidden_tasks)
         out->terms[index].has_tasks = out->lessons[index].first_task.has_value();
-    const auto cover = tx.exec(select_cover, c.id);
+    const auto cover = tx.exec(select_cover, course.id);
     out->cover =
         cover.empty() ? first_poster_as_cover(*out) : "/covers/" + db::get<std::string>(cover[0], "cover_id");
-    const auto now = tx.exec(select_version, c.id);
+    const auto now = tx.exec(select_version, course.id);
     if (!now.empty() && db::get<std::string>(now[0], "version") == version)
-        tx.shared_instance<syllabus_cache>().put(c.id, version, out);
+        tx.shared_instance<syllabus_cache>().put(course.id, version, out);
     return out;
 }
 

@@ -42,10 +42,10 @@ std::unique_ptr<pqxx::connection> connect_throttle::connect(const std::string& o
         pause_.reset();
         return out;
     }
-    catch (const pqxx::broken_connection& e) {
+    catch (const pqxx::broken_connection& error) {
         if (::PQping(options.c_str()) == PQPING_OK) { // the server is up, so it refused us
             const std::lock_guard lock(mutex_);
-            refusal_ = e.what();
+            refusal_ = error.what();
             closed_until_ = std::chrono::steady_clock::now() + pause_.next();
         }
         throw;

@@ -99,7 +99,7 @@ private:
 class connection::round_trip
 {
 public:
-    explicit round_trip(connection& c) : since_(c.waiting_since_)
+    explicit round_trip(connection& owner) : since_(owner.waiting_since_)
     {
         since_.store(steady::now().time_since_epoch().count(), std::memory_order_relaxed);
     }
@@ -110,10 +110,11 @@ private:
     std::atomic<std::int64_t>& since_;
 };
 
-connection::connection(const settings& s, attachments& attached, connect_throttle& e)
-    : options_(connection_string(s)), setup_sql_(session_setup_sql(s)), attached_(attached), throttle_(e),
-      slow_(s.slow), stuck_after_(s.statement_timeout.count() > 0 ? s.statement_timeout + grace_beyond_timeout
-                                                                  : std::chrono::milliseconds(0))
+connection::connection(const settings& options, attachments& attached, connect_throttle& throttle)
+    : options_(connection_string(options)), setup_sql_(session_setup_sql(options)), attached_(attached),
+      throttle_(throttle), slow_(options.slow),
+      stuck_after_(options.statement_timeout.count() > 0 ? options.statement_timeout + grace_beyond_timeout
+                                                         : std::chrono::milliseconds(0))
 {}
 
 connection::~connection()
@@ -174,21 +175,21 @@ bool connection::disconnect_if_stuck()
     return socket_ >= 0 && ::shutdown(socket_, SHUT_RDWR) == 0;
 }
 
-connection::prepared& connection::cached_statement(const statement& s)
+connection::prepared& connection::cached_statement(const statement& query)
 {
-    auto found = statements_.find(s.name);
+    auto found = statements_.find(query.name);
     if (found == statements_.end()) {
-        auto& seconds = metrics::get_histogram(
-            "coursegate_db_query_seconds", "Duration of a named statement", {{"query", std::string(s.name)}});
+        auto& seconds = metrics::get_histogram("coursegate_db_query_seconds", "Duration of a named statement",
+            {{"query", std::string(query.name)}});
         // The key must outlive the entry: names that are not constants are copied permanently.
         static std::mutex mutex;
         static std::unordered_map<std::string, int> names;
         std::string_view kept;
         {
             const std::lock_guard lock(mutex);
-            kept = names.try_emplace(std::string(s.name), 0).first->first;
+            kept = names.try_emplace(std::string(query.name), 0).first->first;
         }
-        found = statements_.emplace(kept, prepared{std::string(s.sql), &seconds}).first;
+        found = statements_.emplace(kept, prepared{std::string(query.sql), &seconds}).first;
     }
     return found->second;
 }
@@ -204,23 +205,24 @@ void connection::prepare_once(const std::string& name, prepared& known)
 
 // The text of an EXECUTE with its parameters. Prepares the statement on the server first.
 std::string connection::inline_query_text(
-    pqxx::transaction_base& work, const statement& s, const std::vector<param>& params)
+    pqxx::transaction_base& work, const statement& query, const std::vector<param>& params)
 {
-    const std::string name(s.name);
-    prepare_once(name, cached_statement(s));
+    const std::string name(query.name);
+    prepare_once(name, cached_statement(query));
     std::string out;
     for (const auto& p : params)
         out += (out.empty() ? "(" : ", ") + (p.text() ? work.quote(*p.text()) : std::string("null"));
     return "execute " + work.quote_name(name) + (out.empty() ? "" : out + ")");
 }
 
-bool connection::try_defer(pqxx::transaction_base& work, const statement& s, const std::vector<param>& params)
+bool connection::try_defer(
+    pqxx::transaction_base& work, const statement& query, const std::vector<param>& params)
 {
-    if (s.plan.when != plan_policy::kind::automatic || cached_statement(s).sql != s.sql ||
+    if (query.plan.when != plan_policy::kind::automatic || cached_statement(query).sql != query.sql ||
         total_size(params) > max_inlined_query_bytes)
         return false;
     const round_trip waiting(*this); // to prepare it
-    deferred_ += inline_query_text(work, s, params) + ";";
+    deferred_ += inline_query_text(work, query, params) + ";";
     return true;
 }
 
@@ -232,31 +234,31 @@ std::string connection::take_unsent()
 
 // BEGIN and the deferred statements are sent together with the next statement.
 pqxx::result connection::run_statement(
-    pqxx::transaction_base& work, const statement& s, const std::vector<param>& params)
+    pqxx::transaction_base& work, const statement& query, const std::vector<param>& params)
 {
-    auto& known = cached_statement(s);
-    const auto when = known.sql == s.sql ? s.plan.when : plan_policy::kind::each_call;
+    auto& known = cached_statement(query);
+    const auto when = known.sql == query.sql ? query.plan.when : plan_policy::kind::each_call;
     const bool is_prepared = when == plan_policy::kind::automatic;
     const auto size = total_size(params);
-    timed_statement timing(*known.seconds, slow_, s.name);
+    timed_statement timing(*known.seconds, slow_, query.name);
     if (has_unsent() && (!is_prepared || size > max_inlined_query_bytes))
         run_script(work, "");
     pqxx::result out;
     {
         const round_trip waiting(*this);
         if (has_unsent()) {
-            const auto text = inline_query_text(work, s, params);
+            const auto text = inline_query_text(work, query, params);
             out = work.exec(take_unsent() + text);
         }
         else if (is_prepared) {
-            const std::string name(s.name);
+            const std::string name(query.name);
             prepare_once(name, known);
             out = pqxx_compat::exec_prepared(work, name, params);
         }
         else if (when == plan_policy::kind::kept && size <= max_inlined_query_bytes)
-            out = kept_plans_.execute(work, s, params, deferred_);
+            out = kept_plans_.execute(work, query, params, deferred_);
         else
-            out = pqxx_compat::exec_params(work, std::string(s.sql), params);
+            out = pqxx_compat::exec_params(work, std::string(query.sql), params);
     }
     timing.record_success(static_cast<std::int64_t>(out.columns() > 0 ? out.size() : out.affected_rows()));
     return out;
@@ -274,11 +276,11 @@ std::vector<pqxx::result> connection::run_batch(
     std::vector<pqxx::result> out;
     try {
         std::vector<std::string> texts;
-        for (const auto& q : all) {
-            if (q.what.plan.when != plan_policy::kind::automatic ||
-                cached_statement(q.what).sql != q.what.sql)
-                throw std::logic_error(fmt::format("{}: {} is not prepared", name, q.what.name));
-            texts.push_back(inline_query_text(work, q.what, q.params));
+        for (const auto& query : all) {
+            if (query.what.plan.when != plan_policy::kind::automatic ||
+                cached_statement(query.what).sql != query.what.sql)
+                throw std::logic_error(fmt::format("{}: {} is not prepared", name, query.what.name));
+            texts.push_back(inline_query_text(work, query.what, query.params));
         }
         pqxx::pipeline line(work);
         const bool begins = begin_ != nullptr;
@@ -425,24 +427,24 @@ post_commit_actions connection::transact(
             close();
             throw in_doubt("connection lost during COMMIT: " + first_line(e.what()));
         }
-        catch (const pqxx::statement_completion_unknown& e) {
+        catch (const pqxx::statement_completion_unknown& error) {
             close(); // 40003 before COMMIT: nothing can have been committed
             reason = "connection";
-            what = first_line(e.what());
+            what = first_line(error.what());
         }
-        catch (const pqxx::broken_connection& e) {
+        catch (const pqxx::broken_connection& error) {
             const bool was_open = open_ != nullptr;
             close();
             reason = was_open ? "connection" : "connect";
-            what = first_line(e.what());
+            what = first_line(error.what());
             if (was_open)
                 log::warning("database connection lost", {{"error", what}});
         }
-        catch (const pqxx::deadlock_detected& e) {
+        catch (const pqxx::deadlock_detected& error) {
             if (++deadlocks <= max_deadlocks)
                 give_up = steady::now() + retry_for;
             reason = "deadlock";
-            what = first_line(e.what());
+            what = first_line(error.what());
         }
         catch (const pqxx::transaction_rollback& e) {
             reason = "serialization";
@@ -451,7 +453,7 @@ post_commit_actions connection::transact(
         catch (const pqxx::integrity_constraint_violation& e) {
             throw as_constraint_violation(e); // a deferred constraint, checked at COMMIT
         }
-        catch (const pqxx::feature_not_supported& e) {
+        catch (const pqxx::feature_not_supported& error) {
             // "cached plan must not change result type": a migration altered a table under a prepared
             // statement.
             if (replanned)
@@ -459,22 +461,22 @@ post_commit_actions connection::transact(
             replanned = true;
             close();
             reason = "replan";
-            what = first_line(e.what());
+            what = first_line(error.what());
         }
-        catch (const pqxx::sql_error& e) {
+        catch (const pqxx::sql_error& error) {
             // In other modes 25006 means that a standby answered; in a snapshot it means that the body tried
             // to write.
-            if (mode == commit_mode::snapshot && e.sqlstate() == "25006")
-                throw std::logic_error("cannot write in a read-only snapshot: " + first_line(e.what()));
+            if (mode == commit_mode::snapshot && error.sqlstate() == "25006")
+                throw std::logic_error("cannot write in a read-only snapshot: " + first_line(error.what()));
             // The statement timed out. Don't retry at once: the database is already busy.
-            if (e.sqlstate() == "57014")
-                throw unavailable("PostgreSQL is too slow: " + first_line(e.what()));
-            if (!is_transient_error(e.sqlstate()) &&
-                dynamic_cast<const pqxx::insufficient_resources*>(&e) == nullptr)
+            if (error.sqlstate() == "57014")
+                throw unavailable("PostgreSQL is too slow: " + first_line(error.what()));
+            if (!is_transient_error(error.sqlstate()) &&
+                dynamic_cast<const pqxx::insufficient_resources*>(&error) == nullptr)
                 throw;
             close();
             reason = "server";
-            what = first_line(e.what());
+            what = first_line(error.what());
         }
 
         const auto wait = pause.next();

@@ -32,8 +32,8 @@ struct post_commit_actions;
 class connection
 {
 public:
-    // Throws base::bad_configuration; connects later. `attached` and `e` must outlive the connection.
-    connection(const settings& s, attachments& attached, connect_throttle& e);
+    // Throws base::bad_configuration; connects later. `attached` and `throttle` must outlive the connection.
+    connection(const settings& options, attachments& attached, connect_throttle& throttle);
     ~connection();
 
     // Opens the connection if it is not open. Throws pqxx::broken_connection.
@@ -51,12 +51,12 @@ public:
 
     // For transaction: one named statement. Errors are passed on as libpqxx reports them.
     pqxx::result run_statement(
-        pqxx::transaction_base& work, const statement& s, const std::vector<param>& params);
+        pqxx::transaction_base& work, const statement& query, const std::vector<param>& params);
     std::vector<pqxx::result> run_batch(
         pqxx::transaction_base& work, std::string_view name, const std::vector<query>& all);
     pqxx::result run_script(pqxx::transaction_base& work, const std::string& sql);
     // Keeps the statement for the next round trip. False if it needs one of its own.
-    bool try_defer(pqxx::transaction_base& work, const statement& s, const std::vector<param>& params);
+    bool try_defer(pqxx::transaction_base& work, const statement& query, const std::vector<param>& params);
 
     // Shuts the socket down when a round trip has lasted longer than the statement timeout plus ten seconds.
     // The server's own timeouts did not end it, so the server or the network is down. The waiting thread then
@@ -78,10 +78,10 @@ private:
         const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& then);
     void set_up_session();
     void roll_back() noexcept;
-    prepared& cached_statement(const statement& s);
+    prepared& cached_statement(const statement& query);
     void prepare_once(const std::string& name, prepared& known);
     std::string inline_query_text(
-        pqxx::transaction_base& work, const statement& s, const std::vector<param>& params);
+        pqxx::transaction_base& work, const statement& query, const std::vector<param>& params);
     bool has_unsent() const { return begin_ != nullptr || !deferred_.empty(); }
     std::string take_unsent();
     bool is_silently_closed();

@@ -40,10 +40,10 @@ std::string unknown_option(const std::string& url, std::string_view complaint)
 std::string invalid_value_error(const PQconninfoOption* options)
 {
     std::string conninfo = "host=/dev/null user=nobody";
-    for (const auto* o = options; o->keyword != nullptr; ++o) {
-        const std::string_view name = o->keyword;
-        if (o->val != nullptr && !name.starts_with("host") && name != "port")
-            conninfo += fmt::format(" {}={}", name, quote_conninfo_value(o->val));
+    for (const auto* option = options; option->keyword != nullptr; ++option) {
+        const std::string_view name = option->keyword;
+        if (option->val != nullptr && !name.starts_with("host") && name != "port")
+            conninfo += fmt::format(" {}={}", name, quote_conninfo_value(option->val));
     }
     if (PQping(conninfo.c_str()) != PQPING_NO_ATTEMPT)
         return {};
@@ -79,10 +79,10 @@ std::string validate_database_url(const base::secret& url)
            "(postgresql://role:password@host[:port]/database); percent-encode the password";
 }
 
-std::string connection_string(const settings& s)
+std::string connection_string(const settings& options)
 {
     std::map<std::string, std::string> values;
-    if (PQconninfoOption* parsed = PQconninfoParse(s.url.expose().c_str(), nullptr)) {
+    if (PQconninfoOption* parsed = PQconninfoParse(options.url.expose().c_str(), nullptr)) {
         for (const PQconninfoOption* o = parsed; o->keyword != nullptr; ++o)
             if (o->val != nullptr)
                 values[o->keyword] = o->val;
@@ -100,8 +100,8 @@ std::string connection_string(const settings& s)
     unless_given("keepalives_count", "3");
     unless_given("tcp_user_timeout", "30000");
     values["client_encoding"] = "UTF8";
-    if (!s.application_name.empty())
-        values["application_name"] = s.application_name;
+    if (!options.application_name.empty())
+        values["application_name"] = options.application_name;
 
     std::string out;
     for (const auto& [name, value] : values)
@@ -112,14 +112,14 @@ std::string connection_string(const settings& s)
 // The formats are those that get<T> reads; client_min_messages keeps notices from being sent at all, since
 // libpqxx would drop them. JIT is off because PostgreSQL compiles queries that it estimates as expensive: with
 // a few thousand rows that took a second or two for a student's page whose query runs in one millisecond.
-std::string session_setup_sql(const settings& s)
+std::string session_setup_sql(const settings& options)
 {
     auto out = fmt::format("set statement_timeout = {0}; set idle_in_transaction_session_timeout = {0};"
                            "set TimeZone = 'UTC'; set DateStyle = ISO; set IntervalStyle = postgres;"
                            "set bytea_output = hex; set client_min_messages = error; set jit = off",
-        s.statement_timeout.count());
-    if (!s.search_path.empty())
-        out += "; set search_path = " + s.search_path;
+        options.statement_timeout.count());
+    if (!options.search_path.empty())
+        out += "; set search_path = " + options.search_path;
     return out;
 }
 

@@ -10,10 +10,10 @@ namespace coursegate::db {
 // Adds what every connection of the project has: application_name, UTF-8, keepalives.
 // What the URL says about connect_timeout, keepalives and sslmode stays. Throws base::bad_configuration when
 // the URL is malformed; never quotes it, because libpq's own message would show the password.
-std::string connection_string(const settings& s);
+std::string connection_string(const settings& options);
 
 // The first statements of a session: search_path, time limits, UTC. They are not startup options, because
 // PgBouncer either rejects or drops those.
-std::string session_setup_sql(const settings& s);
+std::string session_setup_sql(const settings& options);
 
 } // namespace coursegate::db

@@ -32,11 +32,11 @@ void due_work_watcher::evaluate(transaction& tx)
     std::unique_lock lock(mutex_);
     std::vector<std::string> columns;
     std::vector<bool> turns;
-    for (const auto& e : entries_) {
-        turns.push_back(e.is_to_wake);
+    for (const auto& watched : entries_) {
+        turns.push_back(watched.is_to_wake);
         // The subquery hides the turns from the planner, so that one plan serves all checks.
-        columns.push_back(fmt::format(
-            "case when (select ($1::boolean[])[{}]) then {} end is true", turns.size(), e.condition.sql));
+        columns.push_back(fmt::format("case when (select ($1::boolean[])[{}]) then {} end is true",
+            turns.size(), watched.condition.sql));
     }
     lock.unlock();
     const auto sql = fmt::format("select {}", fmt::join(columns, ", "));

@@ -46,20 +46,20 @@ std::string substitute_constants(
 
 } // namespace
 
-pqxx::result kept_plans::execute(
-    pqxx::transaction_base& work, const statement& s, const std::vector<param>& params, std::string& deferred)
+pqxx::result kept_plans::execute(pqxx::transaction_base& work, const statement& query,
+    const std::vector<param>& params, std::string& deferred)
 {
     std::vector<std::string> arguments, constants;
     for (const auto& p : params) {
         arguments.push_back(p.text() ? work.quote(*p.text()) : "null");
-        const bool is_constant = !p.text() || (s.plan.constants >> arguments.size() & 1) != 0;
+        const bool is_constant = !p.text() || (query.plan.constants >> arguments.size() & 1) != 0;
         constants.push_back(is_constant ? arguments.back() : "");
     }
     const auto found = std::ranges::find_if(
-        plans_, [&](const plan& p) { return p.statement_name == s.name && p.constants == constants; });
+        plans_, [&](const plan& p) { return p.statement_name == query.name && p.constants == constants; });
     const bool is_new = found == plans_.end();
     if (is_new)
-        prepare(work, s, constants);
+        prepare(work, query, constants);
     else
         plans_.splice(plans_.begin(), plans_, found);
 
@@ -78,32 +78,34 @@ pqxx::result kept_plans::execute(
     return out;
 }
 
-const std::vector<std::string>& kept_plans::parameter_types(pqxx::transaction_base& work, const statement& s)
+const std::vector<std::string>& kept_plans::parameter_types(
+    pqxx::transaction_base& work, const statement& query)
 {
-    if (const auto known = types_.find(s.name); known != types_.end())
+    if (const auto known = types_.find(query.name); known != types_.end())
         return known->second;
     // With the modifier -1, a cast to `character` or `bit` does not cut a value to the length 1.
     constexpr auto describe =
         "prepare {0} as {1}\n; select array(select format_type(t, -1) from unnest(parameter_types) t)"
         " as types from pg_prepared_statements where name = '{0}'";
     const auto name = new_name();
-    auto types = get<std::vector<std::string>>(work.exec(fmt::format(describe, name, s.sql))[0], "types");
+    auto types = get<std::vector<std::string>>(work.exec(fmt::format(describe, name, query.sql))[0], "types");
     work.exec("deallocate " + name);
-    return types_.emplace(s.name, std::move(types)).first->second;
+    return types_.emplace(query.name, std::move(types)).first->second;
 }
 
-void kept_plans::prepare(pqxx::transaction_base& work, const statement& s, std::vector<std::string> constants)
+void kept_plans::prepare(
+    pqxx::transaction_base& work, const statement& query, std::vector<std::string> constants)
 {
-    const auto& types = parameter_types(work, s);
+    const auto& types = parameter_types(work, query);
     if (types.size() != constants.size())
-        throw std::logic_error(fmt::format("{} takes {} parameters", s.name, types.size()));
+        throw std::logic_error(fmt::format("{} takes {} parameters", query.name, types.size()));
     if (plans_.size() == max_plans)
         deallocate(work, std::prev(plans_.end()));
     const auto name = new_name();
     const auto signature = has_parameters(constants) ? fmt::format("({})", fmt::join(types, ", ")) : "";
-    work.exec(
-        fmt::format("prepare {}{} as {}", name, signature, substitute_constants(s.sql, constants, types)));
-    plans_.push_front({std::string(s.name), std::move(constants), name});
+    work.exec(fmt::format(
+        "prepare {}{} as {}", name, signature, substitute_constants(query.sql, constants, types)));
+    plans_.push_front({std::string(query.name), std::move(constants), name});
 }
 
 void kept_plans::deallocate(pqxx::transaction_base& work, std::list<plan>::iterator which)

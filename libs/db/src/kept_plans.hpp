@@ -23,8 +23,8 @@ public:
 
     // Throws what libpqxx throws. Prepared statements survive a rollback, so a failure loses no plan.
     // Adds to `deferred` what must run before the next statement of the same transaction.
-    pqxx::result execute(pqxx::transaction_base& work, const statement& s, const std::vector<param>& params,
-        std::string& deferred);
+    pqxx::result execute(pqxx::transaction_base& work, const statement& query,
+        const std::vector<param>& params, std::string& deferred);
 
     void forget_session()
     {
@@ -40,8 +40,8 @@ private:
         std::string prepared_name;
     };
 
-    const std::vector<std::string>& parameter_types(pqxx::transaction_base& work, const statement& s);
-    void prepare(pqxx::transaction_base& work, const statement& s, std::vector<std::string> constants);
+    const std::vector<std::string>& parameter_types(pqxx::transaction_base& work, const statement& query);
+    void prepare(pqxx::transaction_base& work, const statement& query, std::vector<std::string> constants);
     void deallocate(pqxx::transaction_base& work, std::list<plan>::iterator which);
     std::string new_name();
 

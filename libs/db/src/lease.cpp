@@ -41,14 +41,14 @@ std::optional<lease> acquire_lease(
     return lease{name, holder, get<std::int64_t>(rows[0], "term")};
 }
 
-bool is_still_leader(transaction& tx, const lease& l)
+bool is_still_leader(transaction& tx, const lease& held)
 {
-    return !tx.exec(check, l.name, l.holder, l.term).empty();
+    return !tx.exec(check, held.name, held.holder, held.term).empty();
 }
 
-void release_lease(transaction& tx, const lease& l)
+void release_lease(transaction& tx, const lease& held)
 {
-    tx.exec(expire_lease, l.name, l.holder, l.term);
+    tx.exec(expire_lease, held.name, held.holder, held.term);
 }
 
 } // namespace coursegate::db

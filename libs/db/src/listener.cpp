@@ -30,13 +30,13 @@ constexpr std::chrono::seconds response_timeout{5};
 
 struct closer
 {
-    void operator()(PGconn* c) const { PQfinish(c); }
+    void operator()(PGconn* link) const { PQfinish(link); }
 };
 using handle = std::unique_ptr<PGconn, closer>;
 
 struct clearer
 {
-    void operator()(PGresult* r) const { PQclear(r); }
+    void operator()(PGresult* result) const { PQclear(result); }
 };
 
 std::string first_line_of(const char* message)
@@ -50,8 +50,8 @@ std::string first_line_of(const char* message)
 // Uses libpq directly: libpqxx 6 would reconnect silently and lose the notifications sent meanwhile.
 struct listener::impl : std::enable_shared_from_this<impl>
 {
-    impl(async::executor e, const settings& s, std::chrono::milliseconds quiet)
-        : ex(std::move(e)), options(connection_string(s)), ping_after_idle(quiet)
+    impl(async::executor runs_on, const settings& configured, std::chrono::milliseconds quiet)
+        : ex(std::move(runs_on)), options(connection_string(configured)), ping_after_idle(quiet)
     {
         wake_fd = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
         if (wake_fd < 0)
@@ -67,14 +67,14 @@ struct listener::impl : std::enable_shared_from_this<impl>
 
     // Coalesces a burst of notifications into one call. A notification that arrives after the call began
     // causes another call.
-    void dispatch_notification(channel& c)
+    void dispatch_notification(channel& notified)
     {
-        if (c.posted.exchange(true))
+        if (notified.posted.exchange(true))
             return;
-        asio::post(ex, [self = shared_from_this(), &c] {
-            c.posted = false;
+        asio::post(ex, [self = shared_from_this(), &notified] {
+            notified.posted = false;
             if (!self->stopping)
-                for (const auto& wake : c.wakes)
+                for (const auto& wake : notified.wakes)
                     wake();
         });
     }
@@ -96,30 +96,30 @@ struct listener::impl : std::enable_shared_from_this<impl>
     }
 
     // Runs `sql` and returns the error, or "" on success. Does not use PQexec, which has no timeout.
-    std::string exec_with_timeout(PGconn* c, const std::string& sql)
+    std::string exec_with_timeout(PGconn* link, const std::string& sql)
     {
-        if (PQsendQuery(c, sql.c_str()) == 0)
-            return first_line_of(PQerrorMessage(c));
+        if (PQsendQuery(link, sql.c_str()) == 0)
+            return first_line_of(PQerrorMessage(link));
         const auto give_up = std::chrono::steady_clock::now() + response_timeout;
         for (;;) {
-            while (PQisBusy(c) != 0) {
+            while (PQisBusy(link) != 0) {
                 const auto left =
                     std::chrono::ceil<std::chrono::milliseconds>(give_up - std::chrono::steady_clock::now());
                 bool readable = false;
                 if (wait_for_socket_or_stop(
-                        PQsocket(c), static_cast<int>(std::max<std::int64_t>(left.count(), 0)), readable))
+                        PQsocket(link), static_cast<int>(std::max<std::int64_t>(left.count(), 0)), readable))
                     return "stopped";
                 if (!readable)
                     return fmt::format("no response within {} s", response_timeout.count());
-                if (PQconsumeInput(c) == 0)
-                    return first_line_of(PQerrorMessage(c));
+                if (PQconsumeInput(link) == 0)
+                    return first_line_of(PQerrorMessage(link));
             }
-            const std::unique_ptr<PGresult, clearer> r(PQgetResult(c));
-            if (!r)
+            const std::unique_ptr<PGresult, clearer> result(PQgetResult(link));
+            if (!result)
                 return {};
-            const auto status = PQresultStatus(r.get());
+            const auto status = PQresultStatus(result.get());
             if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK)
-                return first_line_of(PQresultErrorMessage(r.get()));
+                return first_line_of(PQresultErrorMessage(result.get()));
         }
     }
 
@@ -145,14 +145,14 @@ struct listener::impl : std::enable_shared_from_this<impl>
     // Serves one connection until it ends; returns why it ended.
     std::string listen(base::backoff& pause, bool& logged)
     {
-        const handle c(PQconnectdb(options.c_str()));
-        if (PQstatus(c.get()) != CONNECTION_OK)
-            return first_line_of(PQerrorMessage(c.get()));
+        const handle link(PQconnectdb(options.c_str()));
+        if (PQstatus(link.get()) != CONNECTION_OK)
+            return first_line_of(PQerrorMessage(link.get()));
         for (const auto& [name, unused] : channels) {
-            char* quoted = PQescapeIdentifier(c.get(), name.data(), name.size());
+            char* quoted = PQescapeIdentifier(link.get(), name.data(), name.size());
             const std::string sql = std::string("listen ") + (quoted != nullptr ? quoted : "");
             PQfreemem(quoted);
-            if (auto why = exec_with_timeout(c.get(), sql); !why.empty())
+            if (auto why = exec_with_timeout(link.get(), sql); !why.empty())
                 return why;
         }
         pause.reset();
@@ -164,19 +164,19 @@ struct listener::impl : std::enable_shared_from_this<impl>
         for (;;) {
             bool readable = false;
             if (wait_for_socket_or_stop(
-                    PQsocket(c.get()), static_cast<int>(ping_after_idle.count()), readable))
+                    PQsocket(link.get()), static_cast<int>(ping_after_idle.count()), readable))
                 return "stopped";
             if (!readable) // the ping detects a connection that died silently
-                if (auto why = exec_with_timeout(c.get(), "select 1"); !why.empty())
+                if (auto why = exec_with_timeout(link.get(), "select 1"); !why.empty())
                     return why;
-            if (PQconsumeInput(c.get()) == 0)
-                return first_line_of(PQerrorMessage(c.get()));
-            while (PGnotify* n = PQnotifies(c.get())) {
-                if (const auto found = channels.find(n->relname); found != channels.end())
+            if (PQconsumeInput(link.get()) == 0)
+                return first_line_of(PQerrorMessage(link.get()));
+            while (PGnotify* notification = PQnotifies(link.get())) {
+                if (const auto found = channels.find(notification->relname); found != channels.end())
                     dispatch_notification(found->second);
-                PQfreemem(n);
+                PQfreemem(notification);
             }
-            if (PQstatus(c.get()) != CONNECTION_OK)
+            if (PQstatus(link.get()) != CONNECTION_OK)
                 return "connection closed by the server";
         }
     }
@@ -208,8 +208,8 @@ struct listener::impl : std::enable_shared_from_this<impl>
     std::string last_error = "not connected yet";
 };
 
-listener::listener(async::executor ex, settings s, std::chrono::milliseconds ping_after_idle)
-    : impl_(std::make_shared<impl>(std::move(ex), s, ping_after_idle))
+listener::listener(async::executor ex, settings options, std::chrono::milliseconds ping_after_idle)
+    : impl_(std::make_shared<impl>(std::move(ex), options, ping_after_idle))
 {}
 
 listener::~listener()

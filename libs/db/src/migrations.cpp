@@ -69,14 +69,14 @@ std::vector<std::string> migration_hashes(const std::vector<migration>& all)
     std::vector<std::string> out;
     std::map<std::string, std::string> versioned; // by schema
     std::string chain;
-    for (const auto& m : all)
-        if (m.is_repeatable()) {
-            chain = hash_of(chain + versioned[m.schema] + m.sql);
+    for (const auto& step : all)
+        if (step.is_repeatable()) {
+            chain = hash_of(chain + versioned[step.schema] + step.sql);
             out.push_back(chain);
         }
         else {
-            out.push_back(hash_of(m.sql));
-            versioned[m.schema] += out.back();
+            out.push_back(hash_of(step.sql));
+            versioned[step.schema] += out.back();
         }
     return out;
 }
@@ -146,11 +146,11 @@ migration_state begin_migration(transaction& tx, const std::vector<migration>& a
 constexpr int max_tries = 1200; // a second apart: a dump may take long
 
 // Returns whether another run has applied it meanwhile.
-bool apply_migration(transaction& tx, const migration& m, const std::string& hash, bool others_work)
+bool apply_migration(transaction& tx, const migration& step, const std::string& hash, bool others_work)
 {
-    const auto schema = quote_schema(m.schema);
+    const auto schema = quote_schema(step.schema);
     lock_migrations(tx);
-    if (!get<bool>(tx.exec(find_table, m.schema)[0], "there"))
+    if (!get<bool>(tx.exec(find_table, step.schema)[0], "there"))
         tx.exec_script(fmt::format(R"(
     create schema if not exists {0};
     create table {0}.schema_migrations (
@@ -160,24 +160,24 @@ bool apply_migration(transaction& tx, const migration& m, const std::string& has
 
     const auto select_hash =
         fmt::format("select sha256, version from {}.schema_migrations where name = $1", schema);
-    const auto known = tx.exec(statement{"db.migrations_find", select_hash, db::plan_each_call}, m.name);
+    const auto known = tx.exec(statement{"db.migrations_find", select_hash, db::plan_each_call}, step.name);
     if (!known.empty()) {
         if (get<std::string>(known[0], "sha256") == hash)
             return true;
-        if (!m.is_repeatable() || is_newer_version(get<std::string>(known[0], "version")))
+        if (!step.is_repeatable() || is_newer_version(get<std::string>(known[0], "version")))
             throw std::runtime_error(
-                fmt::format("another version has just applied a different {}/{}", m.schema, m.name));
+                fmt::format("another version has just applied a different {}/{}", step.schema, step.name));
     }
 
     tx.exec_script(fmt::format("set local search_path = {}, public", schema));
     if (others_work)
         set_short_lock_timeout(tx);
-    tx.exec_script(m.sql);
+    tx.exec_script(step.sql);
     const auto upsert = fmt::format(R"(
     insert into {}.schema_migrations (name, sha256, version) values ($1, $2, $3)
     on conflict (name) do update set sha256 = $2, version = $3, applied_at = now())",
         schema);
-    tx.exec(statement{"db.migrations_remember", upsert, db::plan_each_call}, m.name, hash,
+    tx.exec(statement{"db.migrations_remember", upsert, db::plan_each_call}, step.name, hash,
         std::string(COURSEGATE_VERSION));
     return false;
 }
@@ -245,26 +245,28 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
     std::vector<applied> out;
     out.reserve(all.size());
     for (std::size_t i = 0; i < all.size(); ++i) {
-        const auto& m = all[i];
-        const auto path = m.schema + "/" + m.name;
+        const auto& step = all[i];
+        const auto path = step.schema + "/" + step.name;
         bool was_there = std::ranges::count(state.pending, path) == 0;
         try {
             if (!was_there)
                 run_schema_change(owner, path, max_tries,
-                    [&](transaction& tx) { was_there = apply_migration(tx, m, hashes[i], true); });
+                    [&](transaction& tx) { was_there = apply_migration(tx, step, hashes[i], true); });
         }
         catch (const base::dependency_down&) {
             throw;
         }
         catch (const pqxx::failure& e) {
-            throw std::runtime_error(fmt::format("migration {}/{} failed: {}", m.schema, m.name, e.what()));
+            throw std::runtime_error(
+                fmt::format("migration {}/{} failed: {}", step.schema, step.name, e.what()));
         }
         catch (const constraint_violation& e) {
-            throw std::runtime_error(fmt::format("migration {}/{} failed: {}", m.schema, m.name, e.what()));
+            throw std::runtime_error(
+                fmt::format("migration {}/{} failed: {}", step.schema, step.name, e.what()));
         }
         if (!was_there)
-            log::info("migration applied", {{"schema", m.schema}, {"migration", m.name}});
-        out.push_back(applied{m.schema, m.name, was_there});
+            log::info("migration applied", {{"schema", step.schema}, {"migration", step.name}});
+        out.push_back(applied{step.schema, step.name, was_there});
     }
     return out;
 }

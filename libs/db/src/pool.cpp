@@ -53,7 +53,8 @@ struct job
 // A watcher thread checks whether a worker is stuck on a dead server, and starts the checks for due work.
 struct pool::impl
 {
-    explicit impl(settings s) : options(std::move(s)), load(options.idle_timeout, pool_clock::now())
+    explicit impl(settings configured)
+        : options(std::move(configured)), load(options.idle_timeout, pool_clock::now())
     {
         if (options.connections < 1)
             options.connections = 1;
@@ -63,8 +64,8 @@ struct pool::impl
 
     struct worker
     {
-        worker(const settings& s, attachments& attached, connect_throttle& throttle)
-            : link(s, attached, throttle)
+        worker(const settings& options, attachments& attached, connect_throttle& throttle)
+            : link(options, attached, throttle)
         {}
         connection link;
         std::condition_variable called;
@@ -87,15 +88,15 @@ struct pool::impl
         watcher = std::thread([this] { run_watchdog(); });
     }
 
-    void submit(job j)
+    void submit(job task)
     {
         const std::lock_guard lock(mutex);
         if (stopping) {
-            j.done(std::make_exception_ptr(unavailable("the database pool is stopped")));
+            task.done(std::make_exception_ptr(unavailable("the database pool is stopped")));
             return;
         }
         ensure_threads();
-        jobs.push_back(std::move(j));
+        jobs.push_back(std::move(task));
         queue_length.set(static_cast<double>(jobs.size()));
         wake_one_worker();
     }
@@ -107,14 +108,14 @@ struct pool::impl
             wake_worker(**next);
     }
 
-    static void wake_worker(worker& w) // mutex held
+    static void wake_worker(worker& sleeper) // mutex held
     {
-        w.is_idle = false;
-        w.last_progress = pool_clock::now();
-        w.called.notify_one();
+        sleeper.is_idle = false;
+        sleeper.last_progress = pool_clock::now();
+        sleeper.called.notify_one();
     }
 
-    bool is_first_worker(const worker& w) const { return &w == workers.front().get(); }
+    bool is_first_worker(const worker& candidate) const { return &candidate == workers.front().get(); }
 
     // From when `me` may take the next job. Mutex held.
     pool_clock::time_point earliest_start(const worker& me, pool_clock::time_point now) const
@@ -284,7 +285,7 @@ struct pool::impl
 };
 
 // The executor of the awaiting coroutine is used, not this one: several loops may share a pool.
-pool::pool(async::executor, settings s) : impl_(std::make_shared<impl>(std::move(s))) {}
+pool::pool(async::executor, settings options) : impl_(std::make_shared<impl>(std::move(options))) {}
 
 pool::~pool()
 {
@@ -354,15 +355,15 @@ async::task<void> pool::run(std::function<void(transaction&)> body, commit_mode 
         const auto ex = asio::prefer(asio::get_associated_executor(handler),
             asio::execution::outstanding_work.tracked); // keeps the loop alive
         auto resume = std::make_shared<decltype(handler)>(std::move(handler));
-        job j;
-        j.body = std::move(body);
-        j.mode = mode;
-        j.done = [ex, resume](std::exception_ptr error) {
+        job task;
+        task.body = std::move(body);
+        task.mode = mode;
+        task.done = [ex, resume](std::exception_ptr error) {
             // Moved, so that the exception is destroyed by the thread that reads it.
             asio::post(
                 ex, [resume, error = std::move(error)]() mutable { std::move (*resume)(std::move(error)); });
         };
-        self->submit(std::move(j));
+        self->submit(std::move(task));
     };
     co_await asio::async_initiate<const asio::use_awaitable_t<>, void(std::exception_ptr)>(
         initiate, asio::use_awaitable);

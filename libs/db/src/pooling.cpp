@@ -31,9 +31,9 @@ bool share_server_connections(pqxx::connection& first, pqxx::connection& second)
 
 } // namespace
 
-pooling detect_pooling(const settings& s)
+pooling detect_pooling(const settings& configured)
 {
-    const auto options = connection_string(s);
+    const auto options = connection_string(configured);
     connect_throttle throttle;
     try {
         const auto first = throttle.connect(options);

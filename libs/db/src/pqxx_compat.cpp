@@ -54,8 +54,8 @@ struct pqxx::string_traits<coursegate::db::param>
 {
     static constexpr const char* name() noexcept { return "coursegate::db::param"; }
     static constexpr bool has_null() noexcept { return true; }
-    static bool is_null(const coursegate::db::param& p) { return !p.text().has_value(); }
-    static std::string to_string(const coursegate::db::param& p) { return *p.text(); }
+    static bool is_null(const coursegate::db::param& parameter) { return !parameter.text().has_value(); }
+    static std::string to_string(const coursegate::db::param& parameter) { return *parameter.text(); }
 };
 
 namespace coursegate::db::pqxx_compat {

@@ -8,13 +8,13 @@ namespace coursegate::db {
 
 struct session::impl
 {
-    explicit impl(const settings& s) : link(s, attached, throttle) {}
+    explicit impl(const settings& options) : link(options, attached, throttle) {}
     attachments attached;
     connect_throttle throttle;
     connection link;
 };
 
-session::session(const settings& s) : impl_(std::make_unique<impl>(s))
+session::session(const settings& options) : impl_(std::make_unique<impl>(options))
 {
     try {
         impl_->link.ensure_open();

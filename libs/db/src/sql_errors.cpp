@@ -71,9 +71,9 @@ std::string parse_constraint_name(std::string_view message)
     return extract_quoted_name(first_line(message));
 }
 
-constraint_violation as_constraint_violation(const pqxx::sql_error& e)
+constraint_violation as_constraint_violation(const pqxx::sql_error& error)
 {
-    return constraint_violation(first_line(e.what()), parse_constraint_name(e.what()));
+    return constraint_violation(first_line(error.what()), parse_constraint_name(error.what()));
 }
 
 bool is_transient_error(const std::string& sqlstate)

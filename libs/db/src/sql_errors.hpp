@@ -10,7 +10,7 @@
 namespace coursegate::db {
 
 // The error with its constraint's name and without DETAIL, which quotes the row's values (they may be personal).
-constraint_violation as_constraint_violation(const pqxx::sql_error& e);
+constraint_violation as_constraint_violation(const pqxx::sql_error& error);
 
 // Name of the violated constraint in a verbose message of libpq; for NOT NULL, which has no name before
 // PostgreSQL 18, the one that 18 gives: "<table>_<column>_not_null". Empty when the message has none.

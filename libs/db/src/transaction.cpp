@@ -46,13 +46,13 @@ std::string format_array_literal(const Range& all, Append append)
     return out + "}";
 }
 
-std::string format_timestamp(base::time_point t)
+std::string format_timestamp(base::time_point time)
 {
-    if (t == base::time_point::max())
+    if (time == base::time_point::max())
         return "infinity";
-    if (t == base::time_point::min())
+    if (time == base::time_point::min())
         return "-infinity";
-    return base::to_iso8601(t);
+    return base::to_iso8601(time);
 }
 
 std::string format_bytea_literal(std::string_view raw)
@@ -71,10 +71,10 @@ std::string format_bytea_literal(std::string_view raw)
 std::string_view field_text(const pqxx::row& row, const char* column)
 {
     try {
-        const pqxx::field f = row[column];
-        if (f.is_null())
+        const pqxx::field field = row[column];
+        if (field.is_null())
             throw std::logic_error(fmt::format("column {} is NULL", column));
-        return {f.c_str(), f.size()};
+        return {field.c_str(), field.size()};
     }
     catch (const pqxx::argument_error&) {
         throw std::logic_error(fmt::format("the result has no column {}", column));
@@ -125,41 +125,42 @@ std::vector<std::string> parse_array_elements(
     return out;
 }
 
-void reject_zero_bytes(const statement& s, const std::vector<param>& params)
+void reject_zero_bytes(const statement& query, const std::vector<param>& params)
 {
     for (std::size_t i = 0; i < params.size(); ++i)
         if (params[i].text() && params[i].text()->find('\0') != std::string::npos)
-            throw std::invalid_argument(fmt::format("{}: parameter ${} contains a zero byte", s.name, i + 1));
+            throw std::invalid_argument(
+                fmt::format("{}: parameter ${} contains a zero byte", query.name, i + 1));
 }
 
 } // namespace
 
-param::param(double v)
+param::param(double value)
 {
-    if (std::isnan(v))
+    if (std::isnan(value))
         text_ = "NaN";
-    else if (std::isinf(v))
-        text_ = v > 0 ? "Infinity" : "-Infinity";
+    else if (std::isinf(value))
+        text_ = value > 0 ? "Infinity" : "-Infinity";
     else
-        text_ = fmt::format("{}", v); // shortest text that reads back as the same number
+        text_ = fmt::format("{}", value); // shortest text that reads back as the same number
 }
 
-param::param(base::time_point v) : text_(format_timestamp(v)) {}
+param::param(base::time_point value) : text_(format_timestamp(value)) {}
 
-param::param(const std::vector<std::int64_t>& v)
-    : text_(format_array_literal(
-          v, [](std::string& out, std::int64_t one) { fmt::format_to(std::back_inserter(out), "{}", one); }))
+param::param(const std::vector<std::int64_t>& values)
+    : text_(format_array_literal(values,
+          [](std::string& out, std::int64_t one) { fmt::format_to(std::back_inserter(out), "{}", one); }))
 {}
 
-param::param(const std::vector<std::string>& v) : text_(format_array_literal(v, append_quoted)) {}
+param::param(const std::vector<std::string>& values) : text_(format_array_literal(values, append_quoted)) {}
 
-param::param(const std::vector<base::uuid>& v)
+param::param(const std::vector<base::uuid>& values)
     : text_(format_array_literal(
-          v, [](std::string& out, const base::uuid& one) { out += base::to_string(one); }))
+          values, [](std::string& out, const base::uuid& one) { out += base::to_string(one); }))
 {}
 
-param::param(const std::vector<bool>& v)
-    : text_(format_array_literal(v, [](std::string& out, bool one) { out += one ? 't' : 'f'; }))
+param::param(const std::vector<bool>& values)
+    : text_(format_array_literal(values, [](std::string& out, bool one) { out += one ? 't' : 'f'; }))
 {}
 
 param bytea_param(std::string_view raw)
@@ -167,20 +168,21 @@ param bytea_param(std::string_view raw)
     return param(format_bytea_literal(raw));
 }
 
-param timestamp_array(const std::vector<std::optional<base::time_point>>& v)
+param timestamp_array(const std::vector<std::optional<base::time_point>>& values)
 {
-    return param(format_array_literal(v, [](std::string& out, const std::optional<base::time_point>& one) {
-        if (one)
-            append_quoted(out, format_timestamp(*one));
-        else
-            out += "NULL";
-    }));
+    return param(
+        format_array_literal(values, [](std::string& out, const std::optional<base::time_point>& one) {
+            if (one)
+                append_quoted(out, format_timestamp(*one));
+            else
+                out += "NULL";
+        }));
 }
 
-param bytea_array_param(const std::vector<std::string>& v)
+param bytea_array_param(const std::vector<std::string>& values)
 {
-    return param(format_array_literal(
-        v, [](std::string& out, const std::string& one) { append_quoted(out, format_bytea_literal(one)); }));
+    return param(format_array_literal(values,
+        [](std::string& out, const std::string& one) { append_quoted(out, format_bytea_literal(one)); }));
 }
 
 template <>
@@ -246,10 +248,10 @@ base::time_point get(const pqxx::row& row, const char* column)
         throw_type_mismatch(column, "timestamptz", text);
     iso[10] = 'T';
     iso.replace(iso.size() - 3, 3, "Z");
-    const auto t = base::parse_iso8601(iso);
-    if (!t.has_value())
+    const auto time = base::parse_iso8601(iso);
+    if (!time.has_value())
         throw_type_mismatch(column, "timestamptz", text);
-    return *t;
+    return *time;
 }
 
 template <>
@@ -311,11 +313,11 @@ auto transaction::run_recording_error(std::string_view name, Call call)
             first_error_ = std::make_exception_ptr(named);
         throw named;
     }
-    catch (const pqxx::sql_error& e) {
+    catch (const pqxx::sql_error& error) {
         if (!first_error_)
             first_error_ = std::current_exception();
         log::warning("statement failed",
-            {{"query", name}, {"sqlstate", e.sqlstate()}, {"error", first_line(e.what())}});
+            {{"query", name}, {"sqlstate", error.sqlstate()}, {"error", first_line(error.what())}});
         throw;
     }
     catch (...) {
@@ -325,19 +327,20 @@ auto transaction::run_recording_error(std::string_view name, Call call)
     }
 }
 
-pqxx::result transaction::exec_list(const statement& s, const std::vector<param>& params)
+pqxx::result transaction::exec_list(const statement& query, const std::vector<param>& params)
 {
     if (single_ && statements_++ > 0)
-        throw std::logic_error(fmt::format("{}: autocommit allows only one statement", s.name));
-    reject_zero_bytes(s, params);
-    return run_recording_error(s.name, [&] { return connection_->run_statement(*work_, s, params); });
+        throw std::logic_error(fmt::format("{}: autocommit allows only one statement", query.name));
+    reject_zero_bytes(query, params);
+    return run_recording_error(query.name, [&] { return connection_->run_statement(*work_, query, params); });
 }
 
-void transaction::defer_list(const statement& s, const std::vector<param>& params)
+void transaction::defer_list(const statement& query, const std::vector<param>& params)
 {
-    reject_zero_bytes(s, params);
-    if (single_ || !run_recording_error(s.name, [&] { return connection_->try_defer(*work_, s, params); }))
-        exec_list(s, params);
+    reject_zero_bytes(query, params);
+    if (single_ ||
+        !run_recording_error(query.name, [&] { return connection_->try_defer(*work_, query, params); }))
+        exec_list(query, params);
 }
 
 std::vector<pqxx::result> transaction::exec_batch(std::string_view name, const std::vector<query>& all)

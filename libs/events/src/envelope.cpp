@@ -45,11 +45,11 @@ std::optional<int> parse_schema_version(std::string_view dataschema, std::string
     return version;
 }
 
-bool is_type_name(std::string_view s)
+bool is_type_name(std::string_view text)
 {
-    if (s.empty() || s.front() < 'a' || s.front() > 'z')
+    if (text.empty() || text.front() < 'a' || text.front() > 'z')
         return false;
-    for (const char c : s)
+    for (const char c : text)
         if (!((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_'))
             return false;
     return true;
@@ -63,9 +63,9 @@ const std::error_category& events_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(errc e) noexcept
+std::error_code make_error_code(errc code) noexcept
 {
-    return {static_cast<int>(e), events_category()};
+    return {static_cast<int>(code), events_category()};
 }
 
 std::string envelope::routing_key() const
@@ -75,7 +75,7 @@ std::string envelope::routing_key() const
 
 std::string envelope::serialize() const
 {
-    nlohmann::json j{
+    nlohmann::json document{
         {"specversion", "1.0"},
         {"id", base::to_string(id)},
         {"source", source},
@@ -85,14 +85,14 @@ std::string envelope::serialize() const
         {"datacontenttype", "application/json"},
     };
     if (!subject.empty())
-        j["subject"] = subject;
+        document["subject"] = subject;
     if (!correlation_id.empty())
-        j["correlationid"] = correlation_id;
+        document["correlationid"] = correlation_id;
     if (!traceparent.empty())
-        j["traceparent"] = traceparent;
+        document["traceparent"] = traceparent;
 
     // `data` is JSON already: it goes in as it is, instead of being parsed and written again.
-    std::string body = j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    std::string body = document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
     body.pop_back();
     body += ",\"data\":";
     body += data.empty() ? std::string_view("{}") : std::string_view(data);

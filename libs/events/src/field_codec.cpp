@@ -16,98 +16,98 @@ namespace {
 }
 
 // The member, or nullptr when it is missing.
-const nlohmann::json* find_member(const nlohmann::json& j, const char* name)
+const nlohmann::json* find_member(const nlohmann::json& object, const char* name)
 {
-    if (!j.is_object())
+    if (!object.is_object())
         throw std::invalid_argument("data: must be an object");
-    const auto at = j.find(name);
-    return at == j.end() ? nullptr : &*at;
+    const auto at = object.find(name);
+    return at == object.end() ? nullptr : &*at;
 }
 
-const nlohmann::json& require_member(const nlohmann::json& j, const char* name)
+const nlohmann::json& require_member(const nlohmann::json& object, const char* name)
 {
-    const auto* value = find_member(j, name);
+    const auto* value = find_member(object, name);
     if (value == nullptr)
         throw_invalid_field(name, "is missing");
     return *value;
 }
 
 std::int64_t read_integer(
-    const nlohmann::json& v, const char* name, std::int64_t min_value, std::int64_t max_value)
+    const nlohmann::json& field, const char* name, std::int64_t min_value, std::int64_t max_value)
 {
     // An unsigned value above the signed range would come out negative.
-    const bool too_big = v.is_number_unsigned() &&
-                         v.get<std::uint64_t>() > std::uint64_t(std::numeric_limits<std::int64_t>::max());
-    if (!v.is_number_integer() || too_big)
+    const bool too_big = field.is_number_unsigned() &&
+                         field.get<std::uint64_t>() > std::uint64_t(std::numeric_limits<std::int64_t>::max());
+    if (!field.is_number_integer() || too_big)
         throw_invalid_field(name, "must be an integer");
-    const auto n = v.get<std::int64_t>();
-    if (n < min_value || n > max_value)
+    const auto number = field.get<std::int64_t>();
+    if (number < min_value || number > max_value)
         throw_invalid_field(
             name, "must be between " + std::to_string(min_value) + " and " + std::to_string(max_value));
-    return n;
+    return number;
 }
 
 constexpr auto largest = std::numeric_limits<std::int64_t>::max();
 
-const std::string& read_text(const nlohmann::json& v, const char* name)
+const std::string& read_text(const nlohmann::json& field, const char* name)
 {
-    if (!v.is_string())
+    if (!field.is_string())
         throw_invalid_field(name, "must be a string");
-    const auto& s = v.get_ref<const std::string&>();
-    if (s.empty())
+    const auto& text = field.get_ref<const std::string&>();
+    if (text.empty())
         throw_invalid_field(name, "must not be empty");
-    return s;
+    return text;
 }
 
-std::string read_slug(const nlohmann::json& v, const char* name)
+std::string read_slug(const nlohmann::json& field, const char* name)
 {
-    const auto& s = read_text(v, name);
+    const auto& text = read_text(field, name);
     const auto is_lower = [](char c) { return c >= 'a' && c <= 'z'; };
-    const bool ok = is_lower(s.front()) && std::all_of(s.begin(), s.end(), [&](char c) {
+    const bool ok = is_lower(text.front()) && std::all_of(text.begin(), text.end(), [&](char c) {
         return is_lower(c) || (c >= '0' && c <= '9') || c == '_';
     });
     if (!ok)
         throw_invalid_field(name, "must be lower-case letters, digits and underscores");
-    return s;
+    return text;
 }
 
-bool read_flag(const nlohmann::json& v, const char* name)
+bool read_flag(const nlohmann::json& field, const char* name)
 {
-    if (!v.is_boolean())
+    if (!field.is_boolean())
         throw_invalid_field(name, "must be true or false");
-    return v.get<bool>();
+    return field.get<bool>();
 }
 
-base::uuid read_uuid(const nlohmann::json& v, const char* name)
+base::uuid read_uuid(const nlohmann::json& field, const char* name)
 {
-    const auto parsed = base::parse_uuid(read_text(v, name));
+    const auto parsed = base::parse_uuid(read_text(field, name));
     if (!parsed.has_value())
         throw_invalid_field(name, "must be a UUID");
     return *parsed;
 }
 
-std::int64_t read_id(const nlohmann::json& v, const char* name)
+std::int64_t read_id(const nlohmann::json& field, const char* name)
 {
-    return read_integer(v, name, 1, largest);
+    return read_integer(field, name, 1, largest);
 }
 
-base::time_point read_time(const nlohmann::json& v, const char* name)
+base::time_point read_time(const nlohmann::json& field, const char* name)
 {
-    const auto parsed = base::parse_iso8601(read_text(v, name));
+    const auto parsed = base::parse_iso8601(read_text(field, name));
     if (!parsed.has_value())
         throw_invalid_field(name, "must be a time such as 2026-01-02T03:04:05.678901Z");
     return *parsed;
 }
 
-std::string read_path(const nlohmann::json& v, const char* name)
+std::string read_path(const nlohmann::json& field, const char* name)
 {
-    const auto& s = read_text(v, name);
+    const auto& text = read_text(field, name);
     const bool is_ours =
-        s.front() == '/' && !s.starts_with("//") &&
-        std::all_of(s.begin(), s.end(), [](char c) { return c > ' ' && c <= '~' && c != '\\'; });
+        text.front() == '/' && !text.starts_with("//") &&
+        std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~' && c != '\\'; });
     if (!is_ours)
         throw_invalid_field(name, "must be a site path, such as /dashboard");
-    return s;
+    return text;
 }
 
 // Converts a member to the form in which it is written.
@@ -183,12 +183,12 @@ void field_codec::id(const char* name, std::optional<std::int64_t>& value)
 
 void field_codec::ids(const char* name, std::vector<std::int64_t>& value)
 {
-    process_field(name, value, [](const nlohmann::json& v, const char* of) {
-        if (!v.is_array())
+    process_field(name, value, [](const nlohmann::json& field, const char* of) {
+        if (!field.is_array())
             throw_invalid_field(of, "must be an array of IDs");
         std::vector<std::int64_t> out;
-        out.reserve(v.size());
-        for (const auto& item : v)
+        out.reserve(field.size());
+        for (const auto& item : field)
             out.push_back(events::read_id(item, of));
         return out;
     });
@@ -242,15 +242,15 @@ void field_codec::slug(const char* name, std::string& value)
 void field_codec::one_of(
     const char* name, std::string& value, std::initializer_list<std::string_view> allowed)
 {
-    process_field(name, value, [&](const nlohmann::json& v, const char* of) {
-        const auto& s = events::read_text(v, of);
-        if (std::find(allowed.begin(), allowed.end(), s) == allowed.end()) {
+    process_field(name, value, [&](const nlohmann::json& field, const char* of) {
+        const auto& text = events::read_text(field, of);
+        if (std::find(allowed.begin(), allowed.end(), text) == allowed.end()) {
             std::string list;
             for (const auto one_of : allowed)
                 list += (list.empty() ? "" : ", ") + std::string(one_of);
             throw_invalid_field(of, "must be one of " + list);
         }
-        return s;
+        return text;
     });
 }
 

@@ -94,21 +94,22 @@ void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
     if (course_ids.size() < 2)
         return;
     for (const auto& row : tx.exec(select_key_problems, course_ids))
-        for (auto& f : all)
-            if (f.course_id == db::get<std::int64_t>(row, "course_id") &&
-                f.kind->name == db::get<std::string>(row, "kind"))
-                f.key_id = db::get<std::int64_t>(row, "first_course_id");
+        for (auto& problem : all)
+            if (problem.course_id == db::get<std::int64_t>(row, "course_id") &&
+                problem.kind->name == db::get<std::string>(row, "kind"))
+                problem.key_id = db::get<std::int64_t>(row, "first_course_id");
     for (auto& f : all)
         if (std::ranges::count_if(all, [&](const fault& other) { return f.has_same_key(other); }) > 1)
             f.reasons.emplace_back(texts::say(
                 "Several courses use this key. The person who entered it can change it for all of them at once."));
 }
 
-bool is_visible_in_all_courses(const slices::fault_kind& k, const readers& who)
+bool is_visible_in_all_courses(const slices::fault_kind& kind, const readers& who)
 {
     const bool is_author = !who.authors_of || !who.authors_of->empty();
-    return (is_author && is_visible_to(k, "all_authors")) ||
-           (who.operators && is_visible_to(k, "operator")) || (who.support && is_visible_to(k, "support"));
+    return (is_author && is_visible_to(kind, "all_authors")) ||
+           (who.operators && is_visible_to(kind, "operator")) ||
+           (who.support && is_visible_to(kind, "support"));
 }
 
 template <class... More>
@@ -116,14 +117,14 @@ std::vector<fault> query_visible_faults(
     db::transaction& tx, const db::statement& statement, const readers& who, More... more)
 {
     std::vector<std::string> all, everywhere, of_authors, of_students;
-    for (const auto& k : kinds()) {
-        all.push_back(k.name);
-        if (is_visible_in_all_courses(k, who))
-            everywhere.push_back(k.name);
-        if (is_visible_to(k, "author"))
-            of_authors.push_back(k.name);
-        if (!k.says_of_student.empty())
-            of_students.push_back(k.name);
+    for (const auto& kind : kinds()) {
+        all.push_back(kind.name);
+        if (is_visible_in_all_courses(kind, who))
+            everywhere.push_back(kind.name);
+        if (is_visible_to(kind, "author"))
+            of_authors.push_back(kind.name);
+        if (!kind.says_of_student.empty())
+            of_students.push_back(kind.name);
     }
     std::vector<fault> out;
     for (const auto& row :
@@ -137,9 +138,10 @@ std::vector<fault> query_visible_faults(
     return out;
 }
 
-texts::phrase plural_phrase(const std::vector<std::string>& forms, std::int64_t n)
+texts::phrase plural_phrase(const std::vector<std::string>& forms, std::int64_t count)
 {
-    return forms.size() > 1 ? texts::phrase(forms.front(), forms.back(), n) : texts::phrase(forms.front());
+    return forms.size() > 1 ? texts::phrase(forms.front(), forms.back(), count)
+                            : texts::phrase(forms.front());
 }
 
 } // namespace
@@ -268,13 +270,13 @@ bool is_visible_to(const slices::fault_kind& kind, std::string_view role)
     return std::find(kind.readers.begin(), kind.readers.end(), role) != kind.readers.end();
 }
 
-bool is_visible_to(const fault& f, const readers& who)
+bool is_visible_to(const fault& problem, const readers& who)
 {
-    if (is_visible_in_all_courses(*f.kind, who))
+    if (is_visible_in_all_courses(*problem.kind, who))
         return true;
     const auto& own = who.authors_of;
-    return is_visible_to(*f.kind, "author") &&
-           (!own || std::ranges::find(*own, f.course_id.value_or(0)) != own->end());
+    return is_visible_to(*problem.kind, "author") &&
+           (!own || std::ranges::find(*own, problem.course_id.value_or(0)) != own->end());
 }
 
 } // namespace coursegate::faults

@@ -52,13 +52,13 @@ public:
     }
 };
 
-std::string_view error_label(errc e)
+std::string_view error_label(errc code)
 {
     static constexpr base::enum_names<errc, 7> all{{{{errc::bad_url, "bad_url"}, {errc::not_sent, "not_sent"},
         {errc::unknown_outcome, "unknown_outcome"}, {errc::deadline, "deadline"},
         {errc::circuit_open, "circuit_open"}, {errc::too_large, "too_large"},
         {errc::bad_response, "bad_answer"}}}};
-    return all.name_of(e);
+    return all.name_of(code);
 }
 
 std::string_view status_class(int status)
@@ -90,15 +90,15 @@ bool is_redirect(int status)
     return status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
 }
 
-bool is_safe_to_retry(const client_request& r)
+bool is_safe_to_retry(const client_request& request)
 {
-    return r.method == "GET" || r.method == "HEAD" || r.idempotent;
+    return request.method == "GET" || request.method == "HEAD" || request.idempotent;
 }
 
-std::optional<std::chrono::milliseconds> retry_after_of(const http::headers& h)
+std::optional<std::chrono::milliseconds> retry_after_of(const http::headers& headers)
 {
     using std::chrono::milliseconds;
-    const auto text = h.get("Retry-After");
+    const auto text = headers.get("Retry-After");
     if (!text)
         return std::nullopt;
     const auto value = base::trimmed(*text);
@@ -149,15 +149,15 @@ const std::error_category& http_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(errc e) noexcept
+std::error_code make_error_code(errc code) noexcept
 {
-    return {static_cast<int>(e), http_category()};
+    return {static_cast<int>(code), http_category()};
 }
 
-bool is_definitely_unsent(const base::error& e)
+bool is_definitely_unsent(const base::error& error)
 {
-    return e.code == errc::bad_url || e.code == errc::not_sent || e.code == errc::deadline ||
-           e.code == errc::circuit_open;
+    return error.code == errc::bad_url || error.code == errc::not_sent || error.code == errc::deadline ||
+           error.code == errc::circuit_open;
 }
 
 std::optional<std::chrono::milliseconds> client_response::retry_after() const
@@ -167,7 +167,8 @@ std::optional<std::chrono::milliseconds> client_response::retry_after() const
 
 struct client::impl
 {
-    impl(async::executor ex, client_settings s) : executor(std::move(ex)), settings(std::move(s)) {}
+    impl(async::executor ex, client_settings options) : executor(std::move(ex)), settings(std::move(options))
+    {}
 
     struct call
     {
@@ -178,11 +179,11 @@ struct client::impl
         bool allow_gzip;
     };
 
-    std::shared_ptr<host> host_of(const call& c);
-    async::task<std::shared_ptr<transport>> connect(const call& c, host& h, outcome& out);
+    std::shared_ptr<host> host_of(const call& outgoing);
+    async::task<std::shared_ptr<transport>> connect(const call& outgoing, host& peer, outcome& out);
     // `into` is null when the caller reads the body itself.
-    async::task<outcome> send_once(const call& c, std::shared_ptr<host> h, response_buffer* into);
-    async::task<outcome> send_with_retries(const call& c, response_buffer& into, int retries);
+    async::task<outcome> send_once(const call& outgoing, std::shared_ptr<host> peer, response_buffer* into);
+    async::task<outcome> send_with_retries(const call& outgoing, response_buffer& into, int retries);
     host::outcome circuit_outcome(const std::optional<errc>& failure, int status) const;
 
     async::executor executor;
@@ -191,56 +192,57 @@ struct client::impl
     connector connections{executor, settings};
 };
 
-std::shared_ptr<host> client::impl::host_of(const call& c)
+std::shared_ptr<host> client::impl::host_of(const call& outgoing)
 {
     for (auto& [name, known] : hosts)
         known->close_idle();
-    const auto& upstream = c.request.upstream;
-    auto& h = hosts[pool_key(c.where, c.request.destination, upstream)];
-    if (!h)
-        h = std::make_shared<host>(executor, c.where, upstream, settings);
-    return h;
+    const auto& upstream = outgoing.request.upstream;
+    auto& peer = hosts[pool_key(outgoing.where, outgoing.request.destination, upstream)];
+    if (!peer)
+        peer = std::make_shared<host>(executor, outgoing.where, upstream, settings);
+    return peer;
 }
 
-async::task<std::shared_ptr<transport>> client::impl::connect(const call& c, host& h, outcome& out)
+async::task<std::shared_ptr<transport>> client::impl::connect(const call& outgoing, host& peer, outcome& out)
 {
-    const auto end = std::min(c.deadline, steady_clock::now() + settings.connect_timeout);
+    const auto end = std::min(outgoing.deadline, steady_clock::now() + settings.connect_timeout);
     std::string why;
-    auto opened = co_await connections.connect(h, c.request.destination, end, why);
+    auto opened = co_await connections.connect(peer, outgoing.request.destination, end, why);
     if (!opened) {
-        const bool is_overdue = steady_clock::now() >= c.deadline;
+        const bool is_overdue = steady_clock::now() >= outgoing.deadline;
         out.failure = is_overdue ? errc::deadline : errc::not_sent;
         out.detail = is_overdue ? "deadline exceeded while connecting" : std::move(why);
     }
     co_return opened;
 }
 
-async::task<outcome> client::impl::send_once(const call& c, std::shared_ptr<host> h, response_buffer* into)
+async::task<outcome> client::impl::send_once(
+    const call& outgoing, std::shared_ptr<host> peer, response_buffer* into)
 {
     outcome out;
     const auto circuit_is_open = [&] {
         out.failure = errc::circuit_open;
         out.detail = "too many recent failures";
     };
-    if (!h->circuit_allows_attempt()) {
+    if (!peer->circuit_allows_attempt()) {
         circuit_is_open();
         co_return out;
     }
-    const auto slot = co_await h->acquire_connection_slot(c.deadline);
-    if (!slot || !co_await h->wait_for_rate_limit(c.deadline)) {
+    const auto slot = co_await peer->acquire_connection_slot(outgoing.deadline);
+    if (!slot || !co_await peer->wait_for_rate_limit(outgoing.deadline)) {
         out.failure = errc::deadline;
         out.detail =
             slot ? "rate limit delay would exceed the deadline" : "timed out waiting for a free connection";
         co_return out;
     }
-    auto attempt = h->begin_attempt();
+    auto attempt = peer->begin_attempt();
     if (!attempt) {
         circuit_is_open();
         co_return out;
     }
 
     const auto began = steady_clock::now();
-    std::shared_ptr<transport> connection = h->take_idle_connection();
+    std::shared_ptr<transport> connection = peer->take_idle_connection();
     bool is_kept = connection != nullptr;
     bool may_have_arrived = false;
     int status = 0;
@@ -248,13 +250,13 @@ async::task<outcome> client::impl::send_once(const call& c, std::shared_ptr<host
         out = outcome{};
         out.may_have_arrived = may_have_arrived;
         if (!connection)
-            connection = co_await connect(c, *h, out);
+            connection = co_await connect(outgoing, *peer, out);
         if (!connection)
             break;
-        const timing limits{c.deadline, c.idle_timeout};
+        const timing limits{outgoing.deadline, outgoing.idle_timeout};
         auto trip = std::make_unique<roundtrip>(executor, std::move(connection), limits);
-        const bool is_answered =
-            co_await trip->send_request(c.where, c.request, settings.user_agent, c.allow_gzip);
+        const bool is_answered = co_await trip->send_request(
+            outgoing.where, outgoing.request, settings.user_agent, outgoing.allow_gzip);
         status = trip->status;
         if (is_answered && into)
             co_await trip->read_full_body(*into);
@@ -266,23 +268,23 @@ async::task<outcome> client::impl::send_once(const call& c, std::shared_ptr<host
             out.opened = std::move(trip);
             break;
         }
-        release_connection(*h, *trip);
+        release_connection(*peer, *trip);
 
         // The server may have closed a keep-alive connection just as we took it. If no byte of the request
         // was sent, resend it on a new connection; otherwise resend only an idempotent request.
         const bool is_stale = is_kept && !trip->overdue && !trip->response_started &&
-                              (trip->failure == errc::not_sent ||
-                                  (trip->failure == errc::unknown_outcome && is_safe_to_retry(c.request)));
+                              (trip->failure == errc::not_sent || (trip->failure == errc::unknown_outcome &&
+                                                                      is_safe_to_retry(outgoing.request)));
         if (!is_stale)
             break;
-        h->record_call_metrics("kept_closed", steady_clock::now() - began);
+        peer->record_call_metrics("kept_closed", steady_clock::now() - began);
         is_kept = false;
         if (into)
             into->reset();
     }
 
     const std::chrono::duration<double> took = steady_clock::now() - began;
-    h->record_call_metrics(out.failure ? error_label(*out.failure) : status_class(status), took);
+    peer->record_call_metrics(out.failure ? error_label(*out.failure) : status_class(status), took);
     attempt->end(circuit_outcome(out.failure, status));
     co_return out;
 }
@@ -299,110 +301,110 @@ host::outcome client::impl::circuit_outcome(const std::optional<errc>& failure, 
     return status >= 500 ? host::outcome::bad : host::outcome::good;
 }
 
-async::task<outcome> client::impl::send_with_retries(const call& c, response_buffer& into, int retries)
+async::task<outcome> client::impl::send_with_retries(const call& outgoing, response_buffer& into, int retries)
 {
-    const int attempt_count = is_safe_to_retry(c.request) ? 1 + std::max(0, retries) : 1;
-    const auto h = host_of(c);
+    const int attempt_count = is_safe_to_retry(outgoing.request) ? 1 + std::max(0, retries) : 1;
+    const auto peer = host_of(outgoing);
     base::backoff pause;
     bool may_have_arrived = false;
-    for (int n = 1;; ++n) {
+    for (int attempt_number = 1;; ++attempt_number) {
         into.reset();
-        auto out = co_await send_once(c, h, &into);
+        auto out = co_await send_once(outgoing, peer, &into);
         out.may_have_arrived = may_have_arrived = may_have_arrived || out.may_have_arrived;
         const bool is_response = !out.failure;
         const bool again = is_response
                                ? is_retryable_status(into.status)
                                : *out.failure == errc::not_sent || *out.failure == errc::unknown_outcome ||
                                      *out.failure == errc::bad_response;
-        if (!again || n >= attempt_count)
+        if (!again || attempt_number >= attempt_count)
             co_return out;
         std::chrono::milliseconds wait = pause.next();
         if (is_response)
             wait = std::max(wait, retry_after_of(into.headers).value_or(wait));
         const auto next = steady_clock::now() + wait;
         // If no retry is possible, return the last outcome.
-        if (next >= c.deadline || !h->circuit_allows_attempt())
+        if (next >= outgoing.deadline || !peer->circuit_allows_attempt())
             co_return out;
         asio::steady_timer timer(executor, next);
         co_await timer.async_wait(asio::use_awaitable);
-        if (!h->circuit_allows_attempt())
+        if (!peer->circuit_allows_attempt())
             co_return out;
     }
 }
 
-client::client(async::executor ex, client_settings s)
-    : impl_(std::make_shared<impl>(std::move(ex), std::move(s)))
+client::client(async::executor ex, client_settings options)
+    : impl_(std::make_shared<impl>(std::move(ex), std::move(options)))
 {}
 
 client::~client() = default;
 
 namespace {
 
-base::error to_error(const outcome& o, const client_request& r, const url& where)
+base::error to_error(const outcome& result, const client_request& request, const url& where)
 {
     // The last attempt's "not sent" is wrong for the whole call if an earlier attempt was sent.
-    auto code = *o.failure;
+    auto code = *result.failure;
     const auto as_error = base::fail(code, "");
-    if (o.may_have_arrived && is_definitely_unsent(as_error))
+    if (result.may_have_arrived && is_definitely_unsent(as_error))
         code = errc::unknown_outcome;
-    return base::fail(code, r.method + " " + where.authority() + ": " + o.detail);
+    return base::fail(code, request.method + " " + where.authority() + ": " + result.detail);
 }
 
-void check_method(const client_request& r)
+void check_method(const client_request& request)
 {
-    if (!is_token(r.method))
+    if (!is_token(request.method))
         throw std::invalid_argument("invalid HTTP method");
 }
 
 } // namespace
 
-async::task<base::result<client_response>> client::send(client_request r)
+async::task<base::result<client_response>> client::send(client_request request)
 {
     const auto self = impl_;
     if (!self->settings.on_finished)
-        co_return co_await follow_redirects(std::move(r));
+        co_return co_await follow_redirects(std::move(request));
     const auto started = steady_clock::now();
-    auto response = co_await follow_redirects(r);
+    auto response = co_await follow_redirects(request);
     self->settings.on_finished(
-        {r, response, std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - started)});
+        {request, response, std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - started)});
     co_return response;
 }
 
-async::task<base::result<client_response>> client::follow_redirects(client_request r)
+async::task<base::result<client_response>> client::follow_redirects(client_request request)
 {
     const auto self = impl_;
-    check_method(r);
-    auto where = parse_url(r.url);
+    check_method(request);
+    auto where = parse_url(request.url);
     if (!where)
         co_return where.error();
 
-    const auto deadline = steady_clock::now() + r.deadline;
+    const auto deadline = steady_clock::now() + request.deadline;
     bool may_have_arrived = false;
     for (int redirects = 0;; ++redirects) {
-        response_buffer reply(r.max_response_bytes, r.truncate_response);
-        const impl::call c{r, *where, deadline, std::nullopt, r.accept_gzip};
-        auto out = co_await self->send_with_retries(c, reply, r.retries);
+        response_buffer reply(request.max_response_bytes, request.truncate_response);
+        const impl::call c{request, *where, deadline, std::nullopt, request.accept_gzip};
+        auto out = co_await self->send_with_retries(c, reply, request.retries);
         out.may_have_arrived = may_have_arrived = may_have_arrived || out.may_have_arrived;
         if (out.failure)
-            co_return to_error(out, r, *where);
+            co_return to_error(out, request, *where);
 
         const auto location = reply.headers.get("Location");
-        if (is_redirect(reply.status) && location && redirects < r.max_redirects) {
+        if (is_redirect(reply.status) && location && redirects < request.max_redirects) {
             auto next = resolve_redirect_url(*where, *location);
             // Never follow a redirect from https to http (secrets would go out in the clear), nor from http
             // to https unasked.
             if (next && next->is_tls == where->is_tls) {
                 if (next->host != where->host || next->port != where->port) {
-                    r.headers.remove("Authorization");
-                    r.headers.remove("Cookie");
+                    request.headers.remove("Authorization");
+                    request.headers.remove("Cookie");
                 }
                 if (reply.status == 303 ||
-                    ((reply.status == 301 || reply.status == 302) && r.method == "POST"))
+                    ((reply.status == 301 || reply.status == 302) && request.method == "POST"))
                 {
-                    if (r.method != "HEAD")
-                        r.method = "GET";
-                    r.body.clear();
-                    r.headers.remove("Content-Type");
+                    if (request.method != "HEAD")
+                        request.method = "GET";
+                    request.body.clear();
+                    request.headers.remove("Content-Type");
                 }
                 where = std::move(next);
                 continue;
@@ -426,7 +428,7 @@ struct streaming_response::impl
     ~impl() { release_connection(*from, *trip); }
 };
 
-streaming_response::streaming_response(std::unique_ptr<impl> i) : impl_(std::move(i)) {}
+streaming_response::streaming_response(std::unique_ptr<impl> state) : impl_(std::move(state)) {}
 streaming_response::streaming_response(streaming_response&&) noexcept = default;
 streaming_response& streaming_response::operator=(streaming_response&&) noexcept = default;
 streaming_response::~streaming_response() = default;
@@ -445,22 +447,22 @@ void streaming_response::close()
     impl_->trip->cancel();
 }
 
-async::task<base::result<streaming_response>> client::open_stream(client_request r)
+async::task<base::result<streaming_response>> client::open_stream(client_request request)
 {
     const auto self = impl_;
-    check_method(r);
-    const auto where = parse_url(r.url);
+    check_method(request);
+    const auto where = parse_url(request.url);
     if (!where)
         co_return where.error();
-    const impl::call c{r, *where, steady_clock::now() + r.deadline, r.deadline, false};
+    const impl::call c{request, *where, steady_clock::now() + request.deadline, request.deadline, false};
     const auto from = self->host_of(c);
     auto out = co_await self->send_once(c, from, nullptr);
     if (out.failure)
-        co_return to_error(out, r, *where);
+        co_return to_error(out, request, *where);
     auto held = std::make_unique<streaming_response::impl>();
     held->from = from;
     held->trip = std::move(out.opened);
-    held->asked = r.method + " " + where->authority();
+    held->asked = request.method + " " + where->authority();
     streaming_response opened(std::move(held));
     opened.status = opened.impl_->trip->status;
     opened.headers = std::move(opened.impl_->trip->headers);
@@ -468,9 +470,9 @@ async::task<base::result<streaming_response>> client::open_stream(client_request
 }
 
 async::task<base::result<int>> client::stream(
-    client_request r, std::function<bool(std::string_view)> on_chunk)
+    client_request request, std::function<bool(std::string_view)> on_chunk)
 {
-    auto reply = co_await open_stream(std::move(r));
+    auto reply = co_await open_stream(std::move(request));
     if (!reply)
         co_return reply.error();
     // For an error response only the status matters: don't read the body.

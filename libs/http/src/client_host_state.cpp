@@ -21,11 +21,11 @@ constexpr std::chrono::seconds dns_cache_ttl{30};
 
 } // namespace
 
-host::host(async::executor ex, const url& where, const std::string& upstream, const client_settings& s)
-    : executor_(std::move(ex)), where_(where), settings_(s),
+host::host(async::executor ex, const url& where, const std::string& upstream, const client_settings& options)
+    : executor_(std::move(ex)), where_(where), settings_(options),
       name_(upstream.empty() ? where.authority() : upstream),
-      name_in_metrics_(s.metrics_host.empty() ? name_ : s.metrics_host),
-      slots_(executor_, std::max<std::size_t>(1, s.connections_per_host)),
+      name_in_metrics_(options.metrics_host.empty() ? name_ : options.metrics_host),
+      slots_(executor_, std::max<std::size_t>(1, options.connections_per_host)),
       circuit_gauge_(metrics::get_gauge("coursegate_upstream_circuit",
           "Circuit breaker per host: 0 closed, 1 half-open, 2 open.", {{"host", name_in_metrics_}}))
 {}
@@ -73,17 +73,17 @@ std::string_view host::circuit_state() const
     return trial_running_ || steady_clock::now() >= open_until_ ? "trial" : "open";
 }
 
-void host::record_outcome(outcome o, bool was_trial)
+void host::record_outcome(outcome result, bool was_trial)
 {
     if (was_trial)
         trial_running_ = false;
-    if (o == outcome::good) {
+    if (result == outcome::good) {
         failures_ = 0;
         if (is_open_)
             log::info("upstream recovered", {{"host", name_}});
         is_open_ = false;
     }
-    else if (o == outcome::bad) {
+    else if (result == outcome::bad) {
         ++failures_;
         // Failures of calls that were in flight when the circuit opened must not lengthen the pause.
         if (is_open_ ? was_trial : failures_ >= settings_.circuit_after) {
@@ -143,18 +143,18 @@ std::shared_ptr<transport> host::take_idle_connection()
     close_idle();
     while (!idle_.empty()) {
         // The server is least likely to have closed the most recently used connection.
-        const auto t = std::move(idle_.back().connection);
+        const auto link = std::move(idle_.back().connection);
         idle_.pop_back();
-        if (t->has_no_input())
-            return t;
-        t->close();
+        if (link->has_no_input())
+            return link;
+        link->close();
     }
     return nullptr;
 }
 
-void host::store_idle_connection(std::shared_ptr<transport> t)
+void host::store_idle_connection(std::shared_ptr<transport> link)
 {
-    idle_.push_back(idle_connection{std::move(t), steady_clock::now()});
+    idle_.push_back(idle_connection{std::move(link), steady_clock::now()});
 }
 
 void host::close_idle()
@@ -170,10 +170,10 @@ void host::record_call_metrics(std::string_view outcome, std::chrono::duration<d
 {
     auto known = histograms_.find(outcome);
     if (known == histograms_.end()) {
-        auto& h = metrics::get_histogram("coursegate_upstream_seconds",
+        auto& latency = metrics::get_histogram("coursegate_upstream_seconds",
             "Outbound HTTP request attempts, by outcome.",
             {{"host", name_in_metrics_}, {"outcome", std::string(outcome)}});
-        known = histograms_.emplace(std::string(outcome), &h).first;
+        known = histograms_.emplace(std::string(outcome), &latency).first;
     }
     known->second->observe(took);
 }

@@ -29,7 +29,7 @@ public:
     using time_point = std::chrono::steady_clock::time_point;
 
     // `upstream` as in client_request.
-    host(async::executor ex, const url& where, const std::string& upstream, const client_settings& s);
+    host(async::executor ex, const url& where, const std::string& upstream, const client_settings& options);
 
     // The right to use one of connections_per_host. Empty when the deadline came first.
     async::task<async::semaphore::permit> acquire_connection_slot(time_point deadline)
@@ -51,14 +51,14 @@ public:
     class attempt
     {
     public:
-        attempt(std::shared_ptr<host> h, bool is_trial) : host_(std::move(h)), is_trial_(is_trial) {}
+        attempt(std::shared_ptr<host> owner, bool is_trial) : host_(std::move(owner)), is_trial_(is_trial) {}
         attempt(attempt&& other) noexcept : host_(std::move(other.host_)), is_trial_(other.is_trial_) {}
         attempt& operator=(attempt&&) = delete;
         ~attempt() { end(outcome::neither); }
-        void end(outcome o)
+        void end(outcome result)
         {
             if (const auto h = std::exchange(host_, nullptr))
-                h->record_outcome(o, is_trial_);
+                h->record_outcome(result, is_trial_);
         }
 
     private:
@@ -76,7 +76,7 @@ public:
     void clear_dns_cache() { addresses_.clear(); }
 
     std::shared_ptr<transport> take_idle_connection(); // a usable keep-alive connection, or null
-    void store_idle_connection(std::shared_ptr<transport> t);
+    void store_idle_connection(std::shared_ptr<transport> link);
     void close_idle();
 
     void record_call_metrics(std::string_view outcome, std::chrono::duration<double> took);
@@ -90,7 +90,7 @@ private:
         time_point since;
     };
 
-    void record_outcome(outcome o, bool was_trial);
+    void record_outcome(outcome result, bool was_trial);
     void update_circuit_gauge();
 
     async::executor executor_;

@@ -29,8 +29,8 @@ void throw_if_cancelled(const asio::cancellation_state& state)
 
 } // namespace
 
-connector::connector(async::executor ex, const client_settings& s)
-    : executor_(std::move(ex)), settings_(s), proxies_(s.proxies.value_or(default_proxies()))
+connector::connector(async::executor ex, const client_settings& options)
+    : executor_(std::move(ex)), settings_(options), proxies_(options.proxies.value_or(default_proxies()))
 {}
 
 host& connector::host_of(const outbound_proxy& proxy)
@@ -130,15 +130,15 @@ async::task<std::shared_ptr<transport>> connector::connect(
         why = co_await connect_via(socket, paths[i], where, share);
         if (!why.empty())
             continue;
-        const auto t = where.is_tls ? tls_->wrap_in_tls(std::move(socket), where.host)
-                                    : make_plain_transport(std::move(socket));
-        const time_limit limit(executor_, end, [t] { t->close(); });
-        why = co_await t->handshake();
+        const auto link = where.is_tls ? tls_->wrap_in_tls(std::move(socket), where.host)
+                                       : make_plain_transport(std::move(socket));
+        const time_limit limit(executor_, end, [link] { link->close(); });
+        why = co_await link->handshake();
         if (why.empty() && !limit.has_expired())
-            co_return t;
+            co_return link;
         throw_if_cancelled(co_await asio::this_coro::cancellation_state);
         handshake_error = limit.has_expired() ? "TLS: handshake timed out" : why;
-        t->close();
+        link->close();
     }
     // An unreachable IPv6 address must not hide the expired certificate behind the IPv4 address.
     if (!handshake_error.empty())

@@ -14,7 +14,7 @@ namespace coursegate::http {
 class connector
 {
 public:
-    connector(async::executor ex, const client_settings& s);
+    connector(async::executor ex, const client_settings& options);
 
     // Tries each path until `end`. Returns null if none works, with the reason in `why`. No byte of a request
     // has been sent then. Throws operation_aborted when it is cancelled.

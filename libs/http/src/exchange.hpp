@@ -25,7 +25,7 @@ using std::chrono::steady_clock;
 class request_parser final : public message_parser<true>
 {
 public:
-    explicit request_parser(request& r) : message_parser(r.headers), request_(r) {}
+    explicit request_parser(request& target) : message_parser(target.headers), request_(target) {}
 
     int version = 11;
     std::size_t hosts = 0;
@@ -85,7 +85,7 @@ struct connection::exchange : std::enable_shared_from_this<exchange>
 class connection::stream final : public stream_writer
 {
 public:
-    stream(connection& c, bool is_chunked) : connection_(c), is_chunked_(is_chunked) {}
+    stream(connection& owner, bool is_chunked) : connection_(owner), is_chunked_(is_chunked) {}
 
     bool is_open() const override { return open_; }
     async::task<bool> write(std::string_view bytes) override;
@@ -106,17 +106,18 @@ private:
 };
 
 template <class Body>
-void connection::start(std::shared_ptr<exchange> x, Body body)
+void connection::start(std::shared_ptr<exchange> current, Body body)
 {
     core_->task_started();
-    x->finished = false;
+    current->finished = false;
     asio::co_spawn(core_->executor, std::move(body),
-        asio::bind_cancellation_slot(x->cancel.slot(), [x, core = core_](std::exception_ptr failure) {
-            x->failure = failure;
-            x->finished = true;
-            x->done.notify();
-            core->task_ended();
-        }));
+        asio::bind_cancellation_slot(
+            current->cancel.slot(), [current, core = core_](std::exception_ptr failure) {
+                current->failure = failure;
+                current->finished = true;
+                current->done.notify();
+                core->task_ended();
+            }));
 }
 
 inline bool has_no_body(int status)

@@ -13,17 +13,17 @@ std::string gzip(std::string_view body, gzip_for usage)
     constexpr int as_gzip = 16 + MAX_WBITS;
     constexpr int memory = 8; // zlib's default
     const int effort = usage == gzip_for::many ? Z_BEST_COMPRESSION : Z_BEST_SPEED;
-    z_stream z{};
-    if (deflateInit2(&z, effort, Z_DEFLATED, as_gzip, memory, Z_DEFAULT_STRATEGY) != Z_OK)
+    z_stream stream{};
+    if (deflateInit2(&stream, effort, Z_DEFLATED, as_gzip, memory, Z_DEFAULT_STRATEGY) != Z_OK)
         throw std::bad_alloc();
-    std::string out(deflateBound(&z, static_cast<uLong>(body.size())), '\0');
-    z.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(body.data()));
-    z.avail_in = static_cast<uInt>(body.size());
-    z.next_out = reinterpret_cast<Bytef*>(out.data());
-    z.avail_out = static_cast<uInt>(out.size());
-    deflate(&z, Z_FINISH); // `out` is large enough for a single call
-    out.resize(z.total_out);
-    deflateEnd(&z);
+    std::string out(deflateBound(&stream, static_cast<uLong>(body.size())), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(body.data()));
+    stream.avail_in = static_cast<uInt>(body.size());
+    stream.next_out = reinterpret_cast<Bytef*>(out.data());
+    stream.avail_out = static_cast<uInt>(out.size());
+    deflate(&stream, Z_FINISH); // `out` is large enough for a single call
+    out.resize(stream.total_out);
+    deflateEnd(&stream);
     return out;
 }
 

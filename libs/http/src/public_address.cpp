@@ -12,7 +12,7 @@ namespace ip = boost::asio::ip;
 
 namespace {
 
-bool is_public_v4(const ip::address_v4& a)
+bool is_public_v4(const ip::address_v4& address)
 {
     static const std::array special{
         ip::make_network_v4("0.0.0.0/8"),       // this host
@@ -31,22 +31,22 @@ bool is_public_v4(const ip::address_v4& a)
         ip::make_network_v4("224.0.0.0/3"),     // multicast, reserved, broadcast
     };
     return std::none_of(special.begin(), special.end(), [&](const ip::network_v4& n) {
-        return n.canonical() == ip::network_v4(a, n.prefix_length()).canonical();
+        return n.canonical() == ip::network_v4(address, n.prefix_length()).canonical();
     });
 }
 
-bool is_in_network(const ip::address_v6& a, const ip::network_v6& n)
+bool is_in_network(const ip::address_v6& address, const ip::network_v6& network)
 {
-    return n.canonical() == ip::network_v6(a, n.prefix_length()).canonical();
+    return network.canonical() == ip::network_v6(address, network.prefix_length()).canonical();
 }
 
-ip::address_v4 last_four_bytes(const ip::address_v6& a)
+ip::address_v4 last_four_bytes(const ip::address_v6& address)
 {
-    const auto b = a.to_bytes();
+    const auto b = address.to_bytes();
     return ip::address_v4({b[12], b[13], b[14], b[15]});
 }
 
-bool is_public_v6(const ip::address_v6& a)
+bool is_public_v6(const ip::address_v6& address)
 {
     static const auto translated = ip::make_network_v6("64:ff9b::/96"); // NAT64
     static const auto global = ip::make_network_v6("2000::/3");
@@ -56,17 +56,18 @@ bool is_public_v6(const ip::address_v6& a)
         ip::make_network_v6("2002::/16"),     // 6to4: an IPv4 address in it
         ip::make_network_v6("3fff::/20"),     // documentation
     };
-    if (a.is_v4_mapped() || is_in_network(a, translated))
-        return is_public_v4(last_four_bytes(a));
-    return is_in_network(a, global) && std::none_of(special.begin(), special.end(),
-                                           [&](const ip::network_v6& n) { return is_in_network(a, n); });
+    if (address.is_v4_mapped() || is_in_network(address, translated))
+        return is_public_v4(last_four_bytes(address));
+    return is_in_network(address, global) &&
+           std::none_of(special.begin(), special.end(),
+               [&](const ip::network_v6& n) { return is_in_network(address, n); });
 }
 
 } // namespace
 
-bool is_public(const ip::address& a)
+bool is_public(const ip::address& address)
 {
-    return a.is_v4() ? is_public_v4(a.to_v4()) : is_public_v6(a.to_v6());
+    return address.is_v4() ? is_public_v4(address.to_v4()) : is_public_v6(address.to_v6());
 }
 
 } // namespace coursegate::http

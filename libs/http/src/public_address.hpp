@@ -8,6 +8,6 @@ namespace coursegate::http {
 
 // False for loopback, private, link-local, shared, multicast, documentation, reserved (the special-purpose
 // registries of RFC 6890 and after). An IPv4 address within an IPv6 one is judged as the IPv4 address.
-bool is_public(const boost::asio::ip::address& a);
+bool is_public(const boost::asio::ip::address& address);
 
 } // namespace coursegate::http

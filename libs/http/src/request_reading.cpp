@@ -25,9 +25,9 @@ bool is_request_id(std::string_view text)
     });
 }
 
-async::task<void> run_body_check(const route& r, request& q, std::size_t bytes, admission& out)
+async::task<void> run_body_check(const route& matched, request& incoming, std::size_t bytes, admission& out)
 {
-    auto decision = co_await r.admit(q, bytes);
+    auto decision = co_await matched.admit(incoming, bytes);
     out = std::move(decision);
 }
 
@@ -56,42 +56,43 @@ response body_too_large(std::size_t limit)
         413, "body_too_large", "The request body is too large: at most " + limit_text + " allowed.");
 }
 
-bool connection::reject_request(exchange& x, int status, std::string slug, std::string message)
+bool connection::reject_request(exchange& current, int status, std::string slug, std::string message)
 {
-    x.keep_alive = false;
-    x.refusal = response::error(status, std::move(slug), std::move(message));
-    if (x.request.request_id.empty())
-        x.request.request_id = base::to_string(base::new_uuid());
+    current.keep_alive = false;
+    current.refusal = response::error(status, std::move(slug), std::move(message));
+    if (current.request.request_id.empty())
+        current.request.request_id = base::to_string(base::new_uuid());
     return true;
 }
 
-bool connection::reject_large_header(exchange& x)
+bool connection::reject_large_header(exchange& current)
 {
-    return reject_request(x, 431, "header_too_large", "The request headers are too large.");
+    return reject_request(current, 431, "header_too_large", "The request headers are too large.");
 }
 
-bool connection::reject_large_body(exchange& x)
+bool connection::reject_large_body(exchange& current)
 {
-    x.keep_alive = false;
-    x.is_refusal_rendered = x.admitted.refusal.has_value();
-    x.refusal = x.is_refusal_rendered ? std::move(*x.admitted.refusal) : body_too_large(x.max_body);
+    current.keep_alive = false;
+    current.is_refusal_rendered = current.admitted.refusal.has_value();
+    current.refusal =
+        current.is_refusal_rendered ? std::move(*current.admitted.refusal) : body_too_large(current.max_body);
     return true;
 }
 
-async::task<void> connection::prepare_body(exchange& x)
+async::task<void> connection::prepare_body(exchange& current)
 {
-    const auto& wanted = *x.where.found;
-    const auto declared = x.parser->content_length();
-    x.max_body = wanted.body_limit > 0 ? wanted.body_limit : core_->settings.body_limit;
-    if (declared.value_or(0) > x.max_body) {
-        reject_large_body(x);
+    const auto& wanted = *current.where.found;
+    const auto declared = current.parser->content_length();
+    current.max_body = wanted.body_limit > 0 ? wanted.body_limit : core_->settings.body_limit;
+    if (declared.value_or(0) > current.max_body) {
+        reject_large_body(current);
         co_return;
     }
-    const std::size_t bytes = declared.value_or(x.max_body);
+    const std::size_t bytes = declared.value_or(current.max_body);
     if (!wanted.admit || bytes <= unchecked_body)
         co_return;
 
-    const auto kept = x.shared_from_this();
+    const auto kept = current.shared_from_this();
     const std::function<async::task<void>()> check = [kept, bytes] {
         return run_body_check(*kept->where.found, kept->request, bytes, kept->admitted);
     };
@@ -101,26 +102,27 @@ async::task<void> connection::prepare_body(exchange& x)
     phase_ = phase::reading;
     timed_out_ = false;
     watchdog_->set_deadline(core_->settings.read_deadline);
-    x.admitted_at = steady_clock::now();
-    x.reserved_bytes = x.admitted.held ? bytes : 0;
-    if (!x.admitted.refusal)
-        x.request.body.reserve(bytes); // a body that grows by appending is copied again and again
-    else if (!declared && x.admitted.refusal->status == 413)
-        x.max_body = unchecked_body; // a chunked body may still turn out to be short
+    current.admitted_at = steady_clock::now();
+    current.reserved_bytes = current.admitted.held ? bytes : 0;
+    if (!current.admitted.refusal)
+        current.request.body.reserve(bytes); // a body that grows by appending is copied again and again
+    else if (!declared && current.admitted.refusal->status == 413)
+        current.max_body = unchecked_body; // a chunked body may still turn out to be short
     else
-        reject_large_body(x);
+        reject_large_body(current);
 }
 
-void connection::keep_body_on_pace(const exchange& x)
+void connection::keep_body_on_pace(const exchange& current)
 {
-    if (x.reserved_bytes == 0)
+    if (current.reserved_bytes == 0)
         return;
     // A chunked body reserves the route's whole limit, but may be a small file on a slow connection.
     constexpr std::size_t assumed_chunked_bytes = 1 << 20;
-    const auto expected =
-        x.parser->content_length() ? x.reserved_bytes : std::min(x.reserved_bytes, assumed_chunked_bytes);
-    watchdog_->set_deadline(x.admitted_at + time_allowed_for_body(x.request.body.size(), expected,
-                                                core_->settings.read_deadline));
+    const auto expected = current.parser->content_length()
+                              ? current.reserved_bytes
+                              : std::min(current.reserved_bytes, assumed_chunked_bytes);
+    watchdog_->set_deadline(current.admitted_at + time_allowed_for_body(current.request.body.size(), expected,
+                                                      core_->settings.read_deadline));
 }
 
 void connection::begin_waiting()
@@ -131,7 +133,7 @@ void connection::begin_waiting()
     first_ = false;
 }
 
-void connection::on_first_byte(exchange& x)
+void connection::on_first_byte(exchange& current)
 {
     // Old clients send an empty line after a body.
     while (buffer_.size() > 0 && (*static_cast<const char*>(buffer_.data().data()) == '\r' ||
@@ -139,27 +141,27 @@ void connection::on_first_byte(exchange& x)
         buffer_.consume(1);
     if (buffer_.size() > 0) {
         phase_ = phase::reading;
-        x.began = steady_clock::now();
+        current.began = steady_clock::now();
         watchdog_->set_deadline(core_->settings.read_deadline);
     }
 }
 
-async::task<bool> connection::read_request(exchange& x)
+async::task<bool> connection::read_request(exchange& current)
 {
     const auto& limits = core_->settings;
-    auto& parser = x.parser.emplace(x.request);
+    auto& parser = current.parser.emplace(current.request);
     parser.header_limit(static_cast<std::uint32_t>(limits.header_limit));
     parser.body_limit(boost::none); // set after the head, from the route's limit
 
     // What a request may cost on the wire: chunk heads and extensions count too.
-    const auto limit = [&] { return limits.header_limit + 2 * x.max_body + 64 * 1024; };
+    const auto limit = [&] { return limits.header_limit + 2 * current.max_body + 64 * 1024; };
     std::size_t total = 0;
     bool head_seen = false;
 
     begin_waiting();
     for (;;) {
         if (phase_ == phase::idle)
-            on_first_byte(x);
+            on_first_byte(current);
         bool need_more = true;
         if (buffer_.size() > 0) {
             error_code ec;
@@ -170,23 +172,23 @@ async::task<bool> connection::read_request(exchange& x)
             if (ec == beast_http::error::need_more)
                 ec = {};
             if (ec == beast_http::error::header_limit)
-                co_return reject_large_header(x);
+                co_return reject_large_header(current);
             if (ec == beast_http::error::body_limit || total > limit())
-                co_return reject_large_body(x);
+                co_return reject_large_body(current);
             if (ec)
-                co_return reject_request(x, 400, "malformed_request", "Malformed HTTP request.");
+                co_return reject_request(current, 400, "malformed_request", "Malformed HTTP request.");
             if (!head_seen && parser.is_header_done()) {
                 head_seen = true;
                 if (total > limits.header_limit)
-                    co_return reject_large_header(x);
-                if (!validate_head(x, parser.is_done()))
+                    co_return reject_large_header(current);
+                if (!validate_head(current, parser.is_done()))
                     co_return true;
                 if (parser.is_done())
                     break;
-                co_await prepare_body(x);
-                if (x.refusal)
+                co_await prepare_body(current);
+                if (current.refusal)
                     co_return true;
-                parser.body_limit(x.max_body);
+                parser.body_limit(current.max_body);
                 if (buffer_.size() == 0 && parser.version == 11 &&
                     equals_ignore_case(parser.expect, "100-continue"))
                 {
@@ -204,29 +206,29 @@ async::task<bool> connection::read_request(exchange& x)
 
         const auto capacity = buffer_.max_size() - buffer_.size();
         if (capacity == 0)
-            co_return head_seen ? reject_request(x, 400, "malformed_request",
+            co_return head_seen ? reject_request(current, 400, "malformed_request",
                                       "A chunk header or trailer in the request is too long.")
-                                : reject_large_header(x);
-        keep_body_on_pace(x);
+                                : reject_large_header(current);
+        keep_body_on_pace(current);
         const auto space = buffer_.prepare(std::min<std::size_t>(capacity, head_seen ? 16 * 1024 : 4 * 1024));
         error_code ec;
         const auto count =
             co_await socket_.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
         buffer_.commit(count);
         if (timed_out_ && phase_ == phase::reading)
-            co_return reject_request(x, 408, "request_timeout", "Timed out reading the request.");
+            co_return reject_request(current, 408, "request_timeout", "Timed out reading the request.");
         if (ec || (last_ && phase_ == phase::idle && buffer_.size() == 0))
             co_return false;
     }
 
-    x.keep_alive = parser.keep_alive();
+    current.keep_alive = parser.keep_alive();
     co_return true;
 }
 
-bool connection::split_target(exchange& x)
+bool connection::split_target(exchange& current)
 {
-    auto& r = x.request;
-    std::string_view target = r.target;
+    auto& request = current.request;
+    std::string_view target = request.target;
     // A client that takes us for a proxy sends the absolute form; servers must accept it (RFC 9112 3.2.2).
     for (const std::string_view scheme : {"http://", "https://"})
         if (target.size() > scheme.size() && equals_ignore_case(target.substr(0, scheme.size()), scheme)) {
@@ -240,35 +242,35 @@ bool connection::split_target(exchange& x)
     auto decoded = percent_decode(path);
     if (!decoded)
         return false;
-    r.path = std::move(*decoded);
+    request.path = std::move(*decoded);
     if (question != std::string_view::npos)
-        r.query = query::parse(target.substr(question + 1));
-    x.where = core_->router.find(r.method, path);
-    r.path_parameters = std::move(x.where.parameters);
+        request.query = query::parse(target.substr(question + 1));
+    current.where = core_->router.find(request.method, path);
+    request.path_parameters = std::move(current.where.parameters);
     return true;
 }
 
-bool connection::validate_head(exchange& x, bool is_complete)
+bool connection::validate_head(exchange& current, bool is_complete)
 {
-    auto& r = x.request;
-    const auto& parser = *x.parser;
+    auto& request = current.request;
+    const auto& parser = *current.parser;
 
-    if (core_->settings.plain_cookies && r.headers.has("Cookie"))
-        r.headers.set("Cookie", with_prefixed_cookies(*r.headers.get("Cookie")));
-    r.remote_address = caller_address(r.headers);
-    const auto id = r.headers.get("X-Request-Id");
-    r.request_id = id && is_request_id(*id) ? *id : base::to_string(base::new_uuid());
-    r.traceparent = r.headers.get("traceparent").value_or("");
-    if (base::trace_id_of(r.traceparent).empty())
-        r.traceparent = base::new_traceparent();
-    r.log =
-        log::logger().with({{"request_id", r.request_id}, {"trace_id", base::trace_id_of(r.traceparent)}});
+    if (core_->settings.plain_cookies && request.headers.has("Cookie"))
+        request.headers.set("Cookie", with_prefixed_cookies(*request.headers.get("Cookie")));
+    request.remote_address = caller_address(request.headers);
+    const auto id = request.headers.get("X-Request-Id");
+    request.request_id = id && is_request_id(*id) ? *id : base::to_string(base::new_uuid());
+    request.traceparent = request.headers.get("traceparent").value_or("");
+    if (base::trace_id_of(request.traceparent).empty())
+        request.traceparent = base::new_traceparent();
+    request.log = log::logger().with(
+        {{"request_id", request.request_id}, {"trace_id", base::trace_id_of(request.traceparent)}});
 
     // A refusal closes the connection unless the request is complete and its end is certain: the bytes that
     // follow may not be a new request.
     const auto refuse = [&](response reply) {
-        x.keep_alive = is_complete && reply.status != 400 && reply.status != 501 && parser.keep_alive();
-        x.refusal = std::move(reply);
+        current.keep_alive = is_complete && reply.status != 400 && reply.status != 501 && parser.keep_alive();
+        current.refusal = std::move(reply);
         return false;
     };
     if (parser.version == 11 ? parser.hosts != 1 : parser.hosts > 1)
@@ -283,39 +285,40 @@ bool connection::validate_head(exchange& x, bool is_complete)
             return refuse(std::move(no));
         }
     }
-    const auto fields = static_cast<std::size_t>(std::count(r.target.begin(), r.target.end(), '&'));
+    const auto fields =
+        static_cast<std::size_t>(std::count(request.target.begin(), request.target.end(), '&'));
     if (core_->settings.query_fields > 0 && fields >= core_->settings.query_fields)
         return refuse(response::error(400, "malformed_target", "The request has too many query parameters."));
-    if (!split_target(x))
+    if (!split_target(current))
         return refuse(response::error(400, "malformed_target", "Malformed request target."));
-    if (!x.where.found && x.where.allow.empty())
+    if (!current.where.found && current.where.allow.empty())
         return refuse(response::error(404, "not_found", "Not found."));
-    if (!x.where.found) {
-        auto no = response::error(405, "method_not_allowed", "Method not allowed: " + r.method + ".");
-        no.headers.set("Allow", x.where.allow);
+    if (!current.where.found) {
+        auto no = response::error(405, "method_not_allowed", "Method not allowed: " + request.method + ".");
+        no.headers.set("Allow", current.where.allow);
         return refuse(std::move(no));
     }
     if (!parser.expect.empty() && !equals_ignore_case(parser.expect, "100-continue"))
         return refuse(response::error(417, "unknown_expectation", "Only Expect: 100-continue is supported."));
     // The per-address limit also applies to each client behind a proxy.
-    if (r.remote_address != peer_ && !count_against_address(r.remote_address)) {
+    if (request.remote_address != peer_ && !count_against_address(request.remote_address)) {
         refuse(overloaded_response());
-        x.keep_alive = false;
+        current.keep_alive = false;
         return false;
     }
     return true;
 }
 
 // True if the trusted proxy that terminates TLS says so; the header is ignored from any other peer.
-bool connection::arrived_over_tls(const http::headers& h) const
+bool connection::arrived_over_tls(const http::headers& headers) const
 {
-    return equals_ignore_case(h.get("X-Forwarded-Proto").value_or(""), "https") &&
+    return equals_ignore_case(headers.get("X-Forwarded-Proto").value_or(""), "https") &&
            core_->proxies.contains(peer_);
 }
 
-std::string connection::caller_address(const http::headers& h) const
+std::string connection::caller_address(const http::headers& headers) const
 {
-    auto found = core_->proxies.caller_of(peer_, h);
+    auto found = core_->proxies.caller_of(peer_, headers);
     if (!found.unreadable.empty())
         core_->warn_about_proxy(peer_, found.unreadable);
     return std::move(found.address);

@@ -11,10 +11,11 @@ constexpr std::size_t padding = 64;
 
 } // namespace
 
-response_buffer::verdict response_buffer::begin(int s, http::headers h, std::optional<std::uint64_t> length)
+response_buffer::verdict response_buffer::begin(
+    int response_status, http::headers response_headers, std::optional<std::uint64_t> length)
 {
-    status = s;
-    headers = std::move(h);
+    status = response_status;
+    headers = std::move(response_headers);
     const auto coding = headers.get("Content-Encoding");
     if (coding && (equals_ignore_case(*coding, "gzip") || equals_ignore_case(*coding, "x-gzip"))) {
         inflate_.emplace();

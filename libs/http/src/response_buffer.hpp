@@ -31,7 +31,7 @@ public:
     std::string body;
 
     // Call when the head is complete. `length`: the body's length, if known.
-    verdict begin(int status, http::headers h, std::optional<std::uint64_t> length);
+    verdict begin(int status, http::headers response_headers, std::optional<std::uint64_t> length);
     verdict append(std::string_view bytes);
     verdict finish();
 

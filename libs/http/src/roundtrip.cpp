@@ -28,7 +28,7 @@ constexpr std::size_t direct_read_size = 256 * 1024;
 class response_parser final : public message_parser<false>
 {
 public:
-    response_parser(int& status, http::headers& h) : message_parser(h), status_(status)
+    response_parser(int& status, http::headers& headers) : message_parser(headers), status_(status)
     {
         header_limit(http::header_limit);
         body_limit(boost::none); // the reader enforces the limit, on the decompressed size
@@ -47,20 +47,20 @@ private:
 };
 
 std::string format_request_head(
-    const url& where, const client_request& r, const std::string& user_agent, bool allow_gzip)
+    const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip)
 {
     std::string out;
     out.reserve(512 + where.target.size());
-    fmt::format_to(
-        std::back_inserter(out), "{} {} HTTP/1.1\r\nHost: {}\r\n", r.method, where.target, where.authority());
+    fmt::format_to(std::back_inserter(out), "{} {} HTTP/1.1\r\nHost: {}\r\n", request.method, where.target,
+        where.authority());
     const auto unless_given = [&](std::string_view name, std::string_view value) {
-        if (!r.headers.has(name))
+        if (!request.headers.has(name))
             fmt::format_to(std::back_inserter(out), "{}: {}\r\n", name, value);
     };
     unless_given("User-Agent", user_agent);
     unless_given("Accept", "*/*");
     fmt::format_to(std::back_inserter(out), "Accept-Encoding: {}\r\n", allow_gzip ? "gzip" : "identity");
-    for (const auto& [name, value] : r.headers.all()) {
+    for (const auto& [name, value] : request.headers.all()) {
         // The client sets these headers itself, because it controls the framing and the destination.
         if (equals_ignore_case(name, "Host") || equals_ignore_case(name, "Content-Length") ||
             equals_ignore_case(name, "Transfer-Encoding") || equals_ignore_case(name, "Connection") ||
@@ -68,8 +68,9 @@ std::string format_request_head(
             continue;
         fmt::format_to(std::back_inserter(out), "{}: {}\r\n", name, value);
     }
-    if (!r.body.empty() || r.method == "POST" || r.method == "PUT" || r.method == "PATCH")
-        fmt::format_to(std::back_inserter(out), "Content-Length: {}\r\n", r.body.size());
+    if (!request.body.empty() || request.method == "POST" || request.method == "PUT" ||
+        request.method == "PATCH")
+        fmt::format_to(std::back_inserter(out), "Content-Length: {}\r\n", request.body.size());
     out += "\r\n";
     return out;
 }
@@ -78,9 +79,9 @@ std::string format_request_head(
 
 struct roundtrip::read_state
 {
-    read_state(const async::executor& ex, const std::shared_ptr<transport>& c, const timing& limits)
+    read_state(const async::executor& ex, const std::shared_ptr<transport>& link, const timing& limits)
         // Closing the connection fails every pending operation on it.
-        : deadline(ex, limits.deadline, [c] { c->close(); })
+        : deadline(ex, limits.deadline, [link] { link->close(); })
     {}
 
     time_limit deadline;
@@ -90,8 +91,8 @@ struct roundtrip::read_state
     bool has_ended = false;
 };
 
-roundtrip::roundtrip(const async::executor& ex, std::shared_ptr<transport> c, const timing& limits)
-    : connection(std::move(c)), limits_(limits),
+roundtrip::roundtrip(const async::executor& ex, std::shared_ptr<transport> link, const timing& limits)
+    : connection(std::move(link)), limits_(limits),
       reading_(std::make_unique<read_state>(ex, connection, limits))
 {}
 
@@ -149,21 +150,21 @@ async::task<bool> roundtrip::write_request(
 // Returns false when no more bytes will come. Then either the response is complete, or `failure` is set.
 async::task<bool> roundtrip::read_more()
 {
-    auto& r = *reading_;
-    const auto capacity = r.buffer.max_size() - r.buffer.size();
+    auto& reading = *reading_;
+    const auto capacity = reading.buffer.max_size() - reading.buffer.size();
     if (capacity == 0) {
         fail(errc::bad_response, "a response header, chunk header or trailer is too long");
         co_return false;
     }
-    const auto space = r.buffer.prepare(std::min(capacity, read_size));
+    const auto space = reading.buffer.prepare(std::min(capacity, read_size));
     error_code ec;
     const auto count = co_await connection->read_some(space, ec);
-    r.buffer.commit(count);
+    reading.buffer.commit(count);
     response_started = response_started || count > 0;
     if (!ec || count > 0)
         co_return true;
-    if (ec == asio::error::eof && r.head_seen && r.parser->need_eof()) {
-        r.parser->put_eof(ec);
+    if (ec == asio::error::eof && reading.head_seen && reading.parser->need_eof()) {
+        reading.parser->put_eof(ec);
         end();
     }
     else
@@ -174,11 +175,11 @@ async::task<bool> roundtrip::read_more()
 
 bool roundtrip::parse_buffered()
 {
-    auto& r = *reading_;
-    if (r.buffer.size() == 0)
+    auto& reading = *reading_;
+    if (reading.buffer.size() == 0)
         return false;
     error_code ec;
-    r.buffer.consume(r.parser->put(r.buffer.data(), ec));
+    reading.buffer.consume(reading.parser->put(reading.buffer.data(), ec));
     if (ec && ec != beast_http::error::need_more)
         fail(errc::bad_response, "the response is not HTTP (" + ec.message() + ")");
     return !ec;
@@ -187,19 +188,19 @@ bool roundtrip::parse_buffered()
 async::task<bool> roundtrip::send_request(
     const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip)
 {
-    auto& r = *reading_;
+    auto& reading = *reading_;
     bool goes_on = co_await write_request(where, request, user_agent, allow_gzip);
     const auto begin = [&] {
         headers = {};
-        r.parser.emplace(status, headers);
-        r.parser->skip(request.method == "HEAD");
+        reading.parser.emplace(status, headers);
+        reading.parser->skip(request.method == "HEAD");
     };
     begin();
     while (goes_on) {
         const bool has_parsed = parse_buffered();
         if (failure)
             co_return false;
-        if (!r.parser->is_header_done()) {
+        if (!reading.parser->is_header_done()) {
             if (!has_parsed)
                 goes_on = co_await read_more();
             continue;
@@ -212,11 +213,11 @@ async::task<bool> roundtrip::send_request(
             begin();
             continue;
         }
-        r.head_seen = true;
-        if (r.parser->is_done())
+        reading.head_seen = true;
+        if (reading.parser->is_done())
             end();
         if (limits_.idle_timeout)
-            r.deadline.suspend(); // until the next read_body_chunk()
+            reading.deadline.suspend(); // until the next read_body_chunk()
         co_return true;
     }
     co_return false;
@@ -224,32 +225,32 @@ async::task<bool> roundtrip::send_request(
 
 async::task<std::string_view> roundtrip::read_body_chunk()
 {
-    auto& r = *reading_;
+    auto& reading = *reading_;
     if (limits_.idle_timeout)
-        r.deadline.move_deadline(steady_clock::now() + *limits_.idle_timeout);
-    r.parser->chunk = {};
+        reading.deadline.move_deadline(steady_clock::now() + *limits_.idle_timeout);
+    reading.parser->chunk = {};
     bool goes_on = !failure;
-    while (goes_on && !r.has_ended && r.parser->chunk.empty()) {
+    while (goes_on && !reading.has_ended && reading.parser->chunk.empty()) {
         const bool has_parsed = parse_buffered();
-        if (r.parser->is_done())
+        if (reading.parser->is_done())
             end();
         else if (!has_parsed && !failure)
             goes_on = co_await read_more();
         goes_on = goes_on && !failure;
     }
     if (limits_.idle_timeout)
-        r.deadline.suspend();
-    co_return failure ? std::string_view() : r.parser->chunk;
+        reading.deadline.suspend();
+    co_return failure ? std::string_view() : reading.parser->chunk;
 }
 
 // The fast path for the usual large response: reads from the socket straight into `body`.
 async::task<void> roundtrip::read_socket_into_body(std::string& body)
 {
-    auto& r = *reading_;
-    const auto wanted = static_cast<std::size_t>(*r.parser->content_length());
-    auto filled = std::min(wanted, r.buffer.size());
-    body.assign(static_cast<const char*>(r.buffer.data().data()), filled);
-    r.buffer.consume(filled);
+    auto& reading = *reading_;
+    const auto wanted = static_cast<std::size_t>(*reading.parser->content_length());
+    auto filled = std::min(wanted, reading.buffer.size());
+    body.assign(static_cast<const char*>(reading.buffer.data().data()), filled);
+    reading.buffer.consume(filled);
     // resize() zero-fills, so grow only when the string is full, however little each read returns. Don't grow
     // to the full length at once, because the server may never send that much.
     while (filled < wanted) {

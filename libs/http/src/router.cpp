@@ -38,12 +38,12 @@ std::vector<router::segment> router::parse_pattern(const std::string& text)
     std::vector<segment> out;
     std::set<std::string> names;
     for (const auto part : split_path(text)) {
-        segment s;
-        s.is_parameter = part.size() > 2 && part.front() == '{' && part.back() == '}';
-        s.text = std::string(s.is_parameter ? part.substr(1, part.size() - 2) : part);
-        if (s.is_parameter && !names.insert(s.text).second)
+        segment parsed;
+        parsed.is_parameter = part.size() > 2 && part.front() == '{' && part.back() == '}';
+        parsed.text = std::string(parsed.is_parameter ? part.substr(1, part.size() - 2) : part);
+        if (parsed.is_parameter && !names.insert(parsed.text).second)
             throw std::logic_error("route " + text + " has a duplicate parameter");
-        out.push_back(std::move(s));
+        out.push_back(std::move(parsed));
     }
     return out;
 }
@@ -61,19 +61,19 @@ router::router(std::vector<route> routes) : routes_(std::move(routes))
             throw std::logic_error("duplicate route " + routes_[i].method + " " + routes_[i].pattern);
         patterns_.push_back(pattern{segments, i});
     }
-    std::stable_sort(patterns_.begin(), patterns_.end(), [](const pattern& a, const pattern& b) {
-        return std::lexicographical_compare(a.segments.begin(), a.segments.end(), b.segments.begin(),
-            b.segments.end(),
+    std::stable_sort(patterns_.begin(), patterns_.end(), [](const pattern& left, const pattern& right) {
+        return std::lexicographical_compare(left.segments.begin(), left.segments.end(),
+            right.segments.begin(), right.segments.end(),
             [](const segment& x, const segment& y) { return !x.is_parameter && y.is_parameter; });
     });
     for (std::size_t i = 0; i < patterns_.size(); ++i)
         by_length_[patterns_[i].segments.size()].push_back(i);
 }
 
-bool router::matches(const pattern& p, const std::vector<std::string_view>& parts)
+bool router::matches(const pattern& candidate, const std::vector<std::string_view>& parts)
 {
     for (std::size_t i = 0; i < parts.size(); ++i)
-        if (p.segments[i].is_parameter ? parts[i].empty() : p.segments[i].text != parts[i])
+        if (candidate.segments[i].is_parameter ? parts[i].empty() : candidate.segments[i].text != parts[i])
             return false;
     return true;
 }
@@ -91,15 +91,15 @@ router::match router::find(std::string_view method, std::string_view path) const
     const pattern* found = nullptr;
     const pattern* get = nullptr; // the GET route that answers a HEAD
     for (const auto i : candidates->second) {
-        const auto& p = patterns_[i];
-        const auto& route_method = routes_[p.route].method;
+        const auto& candidate = patterns_[i];
+        const auto& route_method = routes_[candidate.route].method;
         // The cheap comparison first: with some dozens of routes most candidates differ in their method.
-        if (route_method == method && matches(p, parts)) {
-            found = &p;
+        if (route_method == method && matches(candidate, parts)) {
+            found = &candidate;
             break;
         }
-        if (!get && method == "HEAD" && route_method == "GET" && matches(p, parts))
-            get = &p;
+        if (!get && method == "HEAD" && route_method == "GET" && matches(candidate, parts))
+            get = &candidate;
     }
     if (!found)
         found = get;

@@ -47,7 +47,7 @@ private:
     };
 
     static std::vector<segment> parse_pattern(const std::string& text);
-    static bool matches(const pattern& p, const std::vector<std::string_view>& parts);
+    static bool matches(const pattern& candidate, const std::vector<std::string_view>& parts);
 
     std::vector<route> routes_;
     std::vector<pattern> patterns_; // one per route, most literal first

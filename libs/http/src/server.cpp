@@ -39,9 +39,9 @@ constexpr std::array<const char*, 8> methods = {
 
 } // namespace
 
-server_core::server_core(async::executor ex, server_settings s, std::vector<route> routes)
-    : executor(ex), settings(std::move(s)), proxies(settings.trusted_proxies), router(std::move(routes)),
-      acceptor(ex), all_ended(ex, asio::steady_timer::time_point::max())
+server_core::server_core(async::executor ex, server_settings options, std::vector<route> routes)
+    : executor(ex), settings(std::move(options)), proxies(settings.trusted_proxies),
+      router(std::move(routes)), acceptor(ex), all_ended(ex, asio::steady_timer::time_point::max())
 {
     if (settings.security_headers)
         security_lines = "X-Content-Type-Options: nosniff\r\n"
@@ -123,9 +123,9 @@ bool server_core::try_add_connection(const std::string& address)
     const bool is_scarce = connections.size() >= settings.max_connections - settings.max_connections / 10;
     const auto share = is_scarce ? std::min(of_one_browser, settings.connections_per_address)
                                  : settings.connections_per_address;
-    const bool has_enough = std::any_of(networks.begin(), networks.end(), [&](const network& n) {
-        const auto at = connections_from_.find(n.name);
-        const auto limit = n.times * static_cast<double>(share);
+    const bool has_enough = std::any_of(networks.begin(), networks.end(), [&](const network& known) {
+        const auto at = connections_from_.find(known.name);
+        const auto limit = known.times * static_cast<double>(share);
         return at != connections_from_.end() && static_cast<double>(at->second) >= limit;
     });
     if (has_enough)
@@ -151,21 +151,21 @@ void server_core::start_connection(tcp::socket socket)
     socket.non_blocking(true, ec);
     if (ec)
         return; // the peer reset the connection before we got to it
-    const auto c = std::make_shared<connection>(shared_from_this(), std::move(socket));
-    const bool is_full = connections.size() >= settings.max_connections || !c->count_against_peer();
+    const auto accepted = std::make_shared<connection>(shared_from_this(), std::move(socket));
+    const bool is_full = connections.size() >= settings.max_connections || !accepted->count_against_peer();
     if (is_full && refusing >= max_refusals)
         return;
-    c->begin();
+    accepted->begin();
     if (is_full)
         ++refusing;
     else
-        connections.insert(c.get());
+        connections.insert(accepted.get());
     asio::co_spawn(
-        executor, [c, is_full] { return is_full ? c->reject_overloaded() : c->serve(); },
-        [c, is_full, self = shared_from_this()](std::exception_ptr failure) {
+        executor, [accepted, is_full] { return is_full ? accepted->reject_overloaded() : accepted->serve(); },
+        [accepted, is_full, self = shared_from_this()](std::exception_ptr failure) {
             if (is_full)
                 --self->refusing;
-            c->end();
+            accepted->end();
             if (failure)
                 try {
                     std::rethrow_exception(failure);
@@ -207,10 +207,10 @@ struct server::impl
     int port = 0;
 };
 
-server::server(async::executor ex, server_settings s, std::vector<route> routes)
+server::server(async::executor ex, server_settings options, std::vector<route> routes)
     : impl_(std::make_shared<impl>())
 {
-    impl_->core = std::make_shared<server_core>(std::move(ex), std::move(s), std::move(routes));
+    impl_->core = std::make_shared<server_core>(std::move(ex), std::move(options), std::move(routes));
 }
 
 server::~server()
@@ -227,26 +227,27 @@ server::~server()
 async::task<void> server::start()
 {
     const auto core = impl_->core;
-    const auto& s = core->settings;
+    const auto& options = core->settings;
     const auto where =
-        (s.host.find(':') == std::string::npos ? s.host : "[" + s.host + "]") + ":" + std::to_string(s.port);
+        (options.host.find(':') == std::string::npos ? options.host : "[" + options.host + "]") + ":" +
+        std::to_string(options.port);
     const auto refuse = [&](const std::string& why) {
         error_code ignored;
         core->acceptor.close(ignored);
-        throw base::bad_configuration("could not listen on " + where + " (" + s.set_by + "): " + why);
+        throw base::bad_configuration("could not listen on " + where + " (" + options.set_by + "): " + why);
     };
 
-    if (s.port < 0 || s.port > 65535)
+    if (options.port < 0 || options.port > 65535)
         refuse("the port must be 0 to 65535");
     error_code ec;
     tcp::endpoint endpoint;
-    const auto address = asio::ip::make_address(s.host, ec);
+    const auto address = asio::ip::make_address(options.host, ec);
     if (!ec)
-        endpoint = {address, static_cast<std::uint16_t>(s.port)};
+        endpoint = {address, static_cast<std::uint16_t>(options.port)};
     else {
         ec = {};
         tcp::resolver resolver(core->executor);
-        const auto found = co_await resolver.async_resolve(s.host, std::to_string(s.port),
+        const auto found = co_await resolver.async_resolve(options.host, std::to_string(options.port),
             tcp::resolver::passive | tcp::resolver::numeric_service,
             asio::redirect_error(asio::use_awaitable, ec));
         if (ec || found.empty())

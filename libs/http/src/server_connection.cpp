@@ -118,37 +118,39 @@ void connection::abort()
 async::task<void> connection::serve()
 {
     while (!last_) {
-        const auto x = std::make_shared<exchange>(core_->executor);
-        const bool has_request = co_await read_request(*x);
+        const auto current = std::make_shared<exchange>(core_->executor);
+        const bool has_request = co_await read_request(*current);
         if (!has_request)
             break;
-        if (!x->refusal)
-            co_await handle_request(x);
-        if (x->finished && x->admitted.held)
+        if (!current->refusal)
+            co_await handle_request(current);
+        if (current->finished && current->admitted.held)
         { // a slow reader of the response must not hold the body's memory reservation
-            x->admitted.held = nullptr;
-            std::string().swap(x->request.body);
+            current->admitted.held = nullptr;
+            std::string().swap(current->request.body);
         }
         bool kept = false;
         const bool is_stream =
-            x->reply.stream && x->request.method != "HEAD" && !has_no_body(x->reply.status);
-        if (!x->refusal && is_stream && !core_->can_open_stream())
-            x->refusal = overloaded_response();
-        const int refused_as = x->refusal ? x->refusal->status : 0;
-        if (x->refusal && !x->is_refusal_rendered && (x->parser->is_done() || refused_as == 413) &&
-            core_->settings.render_error)
-            core_->settings.render_error(x->request, *x->refusal);
-        if (refused_as == 404 && !x->where.found && x->parser->is_done() && core_->settings.render_not_found)
-            co_await core_->settings.render_not_found(x->request, *x->refusal);
-        if (x->refusal)
-            kept = co_await send_response(*x, *x->refusal);
+            current->reply.stream && current->request.method != "HEAD" && !has_no_body(current->reply.status);
+        if (!current->refusal && is_stream && !core_->can_open_stream())
+            current->refusal = overloaded_response();
+        const int refused_as = current->refusal ? current->refusal->status : 0;
+        if (current->refusal && !current->is_refusal_rendered &&
+            (current->parser->is_done() || refused_as == 413) && core_->settings.render_error)
+            core_->settings.render_error(current->request, *current->refusal);
+        if (refused_as == 404 && !current->where.found && current->parser->is_done() &&
+            core_->settings.render_not_found)
+            co_await core_->settings.render_not_found(current->request, *current->refusal);
+        if (current->refusal)
+            kept = co_await send_response(*current, *current->refusal);
         else if (is_stream)
-            co_await send_stream(x);
+            co_await send_stream(current);
         else
-            kept = co_await send_response(*x, x->reply);
+            kept = co_await send_response(*current, current->reply);
         if (!kept) {
-            const bool is_upload = refused_as == 413 || x->is_refusal_rendered;
-            co_await drain_before_close(x->parser->is_done(), is_upload ? linger_for_upload : linger_time);
+            const bool is_upload = refused_as == 413 || current->is_refusal_rendered;
+            co_await drain_before_close(
+                current->parser->is_done(), is_upload ? linger_for_upload : linger_time);
             break;
         }
     }
@@ -156,9 +158,9 @@ async::task<void> connection::serve()
 
 namespace {
 
-async::task<void> call_handler(const route& r, request& q, response& out)
+async::task<void> call_handler(const route& matched, request& incoming, response& out)
 {
-    auto reply = co_await r.handler(q);
+    auto reply = co_await matched.handler(incoming);
     out = std::move(reply);
 }
 
@@ -169,64 +171,65 @@ response internal_error()
 
 } // namespace
 
-async::task<void> connection::handle_request(std::shared_ptr<exchange> x)
+async::task<void> connection::handle_request(std::shared_ptr<exchange> current)
 {
-    const std::function<async::task<void>()> body = [x] {
-        return call_handler(*x->where.found, x->request, x->reply);
+    const std::function<async::task<void>()> body = [current] {
+        return call_handler(*current->where.found, current->request, current->reply);
     };
-    const bool is_answered = co_await run_route_with_deadline(x, x->where.found->deadline, body);
-    if (!is_answered || (x->reply.status >= 200 && x->reply.status <= 599))
+    const bool is_answered = co_await run_route_with_deadline(current, current->where.found->deadline, body);
+    if (!is_answered || (current->reply.status >= 200 && current->reply.status <= 599))
         co_return;
-    x->request.log.error("handler returned an invalid status code",
-        {{"route", x->where.found->pattern}, {"status", x->reply.status}});
-    x->refusal = internal_error();
+    current->request.log.error("handler returned an invalid status code",
+        {{"route", current->where.found->pattern}, {"status", current->reply.status}});
+    current->refusal = internal_error();
 }
 
-async::task<bool> connection::run_route_with_deadline(
-    std::shared_ptr<exchange> x, std::chrono::milliseconds deadline, std::function<async::task<void>()> body)
+async::task<bool> connection::run_route_with_deadline(std::shared_ptr<exchange> current,
+    std::chrono::milliseconds deadline, std::function<async::task<void>()> body)
 {
     phase_ = phase::handling;
-    current_ = x;
+    current_ = current;
     watchdog_->set_deadline(deadline.count() > 0 ? deadline : core_->settings.handler_deadline);
-    start(x, std::move(body));
-    while (!x->finished && !x->overdue)
-        co_await x->done.wait();
+    start(current, std::move(body));
+    while (!current->finished && !current->overdue)
+        co_await current->done.wait();
     watchdog_->suspend();
     current_ = nullptr;
 
-    const auto& log = x->request.log;
-    if (!x->finished) {
+    const auto& log = current->request.log;
+    if (!current->finished) {
         // The handler continues (or unwinds) on its own copy of the request; its late response is discarded.
-        x->cancel.emit(asio::cancellation_type::terminal);
+        current->cancel.emit(asio::cancellation_type::terminal);
         log.error("handler exceeded its deadline",
-            {{"method", x->request.method}, {"route", x->where.found->pattern}});
-        x->keep_alive = false;
-        x->refusal = response::error(503, "too_slow", "The request timed out. Please try again.");
-        x->refusal->headers.set("Retry-After", "2");
+            {{"method", current->request.method}, {"route", current->where.found->pattern}});
+        current->keep_alive = false;
+        current->refusal = response::error(503, "too_slow", "The request timed out. Please try again.");
+        current->refusal->headers.set("Retry-After", "2");
         co_return false;
     }
-    if (!x->failure)
+    if (!current->failure)
         co_return true;
     try {
-        std::rethrow_exception(x->failure);
+        std::rethrow_exception(current->failure);
     }
     catch (const base::dependency_down& e) {
-        log.warning("dependency down",
-            {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", e.what()}});
-        x->refusal =
+        log.warning("dependency down", {{"method", current->request.method},
+                                           {"route", current->where.found->pattern}, {"detail", e.what()}});
+        current->refusal =
             response::error(503, "unavailable", "The service is temporarily unavailable. Please try again.");
-        x->refusal->headers.set("Retry-After", "2");
+        current->refusal->headers.set("Retry-After", "2");
         co_return false;
     }
     catch (const std::exception& error) {
-        log.error("handler failed",
-            {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", error.what()}});
+        log.error("handler failed", {{"method", current->request.method},
+                                        {"route", current->where.found->pattern}, {"detail", error.what()}});
     }
     catch (...) {
-        log.error("handler failed", {{"method", x->request.method}, {"route", x->where.found->pattern},
-                                        {"detail", "unknown exception type"}});
+        log.error(
+            "handler failed", {{"method", current->request.method}, {"route", current->where.found->pattern},
+                                  {"detail", "unknown exception type"}});
     }
-    x->refusal = internal_error();
+    current->refusal = internal_error();
     co_return false;
 }
 

@@ -41,31 +41,32 @@ private:
         lingering, // the last response is sent; discarding what the peer still sends
     };
 
-    async::task<bool> read_request(exchange& x); // false: nothing to send, close. A refusal is x.refusal.
+    async::task<bool> read_request(
+        exchange& current); // false: nothing to send, close. A refusal is current.refusal.
     // Returns true, for read_request().
-    static bool reject_request(exchange& x, int status, std::string slug, std::string message);
-    static bool reject_large_header(exchange& x);
-    void begin_waiting();                              // for the next request
-    void on_first_byte(exchange& x);                   // starts the request's deadline at its first byte
-    bool validate_head(exchange& x, bool is_complete); // false: refused
-    async::task<void> prepare_body(exchange& x);       // sets x.max_body, or x.refusal
-    static bool reject_large_body(exchange& x);        // returns true, for read_request()
-    void keep_body_on_pace(const exchange& x);
-    bool split_target(exchange& x);
-    std::string caller_address(const http::headers& h) const;
+    static bool reject_request(exchange& current, int status, std::string slug, std::string message);
+    static bool reject_large_header(exchange& current);
+    void begin_waiting();                  // for the next request
+    void on_first_byte(exchange& current); // starts the request's deadline at its first byte
+    bool validate_head(exchange& current, bool is_complete); // false: refused
+    async::task<void> prepare_body(exchange& current);       // sets current.max_body, or current.refusal
+    static bool reject_large_body(exchange& current);        // returns true, for read_request()
+    void keep_body_on_pace(const exchange& current);
+    bool split_target(exchange& current);
+    std::string caller_address(const http::headers& headers) const;
     bool count_against_address(const std::string& address);
-    bool arrived_over_tls(const http::headers& h) const;
-    async::task<void> handle_request(std::shared_ptr<exchange> x);
+    bool arrived_over_tls(const http::headers& headers) const;
+    async::task<void> handle_request(std::shared_ptr<exchange> current);
     // Runs a route's code; 0 is the server's deadline. False: it overran or threw, and x->refusal says so.
-    async::task<bool> run_route_with_deadline(std::shared_ptr<exchange> x, std::chrono::milliseconds deadline,
-        std::function<async::task<void>()> body);
-    async::task<bool> send_response(exchange& x, response& r);
-    async::task<void> send_stream(std::shared_ptr<exchange> x);
+    async::task<bool> run_route_with_deadline(std::shared_ptr<exchange> current,
+        std::chrono::milliseconds deadline, std::function<async::task<void>()> body);
+    async::task<bool> send_response(exchange& current, response& reply);
+    async::task<void> send_stream(std::shared_ptr<exchange> current);
     async::task<void> drain_before_close(bool is_request_whole, std::chrono::milliseconds timeout);
-    std::string format_head(const exchange& x, const response& r, bool is_stream) const;
-    void log_request(const exchange& x, int status, std::size_t bytes);
+    std::string format_head(const exchange& current, const response& reply, bool is_stream) const;
+    void log_request(const exchange& current, int status, std::size_t bytes);
     template <class Body>
-    void start(std::shared_ptr<exchange> x, Body body);
+    void start(std::shared_ptr<exchange> current, Body body);
     void watch_peer();
     void on_timeout(); // the deadline of the current phase has passed
 

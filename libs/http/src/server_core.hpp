@@ -29,7 +29,7 @@ class connection;
 
 struct server_core : std::enable_shared_from_this<server_core>
 {
-    server_core(async::executor ex, server_settings s, std::vector<route> routes);
+    server_core(async::executor ex, server_settings options, std::vector<route> routes);
 
     async::executor executor;
     server_settings settings;

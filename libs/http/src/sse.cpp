@@ -17,15 +17,15 @@ void append_field_line(std::string& out, std::string_view name, std::string_view
 
 } // namespace
 
-std::string format_sse(const sse_event& e)
+std::string format_sse(const sse_event& event)
 {
     std::string out;
-    out.reserve(e.id.size() + e.event.size() + e.data.size() + 32);
-    if (!e.id.empty())
-        append_field_line(out, "id", e.id);
-    if (!e.event.empty())
-        append_field_line(out, "event", e.event);
-    std::string_view rest = e.data;
+    out.reserve(event.id.size() + event.event.size() + event.data.size() + 32);
+    if (!event.id.empty())
+        append_field_line(out, "id", event.id);
+    if (!event.event.empty())
+        append_field_line(out, "event", event.event);
+    std::string_view rest = event.data;
     for (;;) {
         const auto end = rest.find_first_of("\r\n");
         out += "data: ";
@@ -97,7 +97,7 @@ bool sse_parser::parse_line(std::string_view line, const std::function<bool(cons
     at_start_ = false;
 
     if (line.empty()) {
-        auto e = std::move(current_);
+        auto event = std::move(current_);
         const bool is_event = has_data_ && !too_long_;
         dropped_ += too_long_ ? 1 : 0;
         current_ = {};
@@ -105,8 +105,8 @@ bool sse_parser::parse_line(std::string_view line, const std::function<bool(cons
         too_long_ = false;
         if (!is_event)
             return true;
-        e.id = last_id_;
-        return on_event(e);
+        event.id = last_id_;
+        return on_event(event);
     }
     const auto colon = line.find(':');
     if (colon == 0)

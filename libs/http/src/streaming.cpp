@@ -25,13 +25,13 @@ async::task<bool> connection::stream::write(std::string_view bytes)
         co_return true;
     const auto size_line = is_chunked_ ? fmt::format("{:x}\r\n", bytes.size()) : std::string{};
     const write_buffers what = {to_buffer(size_line), to_buffer(bytes), to_buffer(is_chunked_ ? "\r\n" : "")};
-    auto& c = connection_;
-    c.phase_ = phase::writing;
-    c.watchdog_->set_deadline(c.core_->settings.write_deadline);
-    const auto ec = co_await write_all(c.socket_, what, sent_);
-    c.phase_ = phase::handling;
+    auto& owner = connection_;
+    owner.phase_ = phase::writing;
+    owner.watchdog_->set_deadline(owner.core_->settings.write_deadline);
+    const auto ec = co_await write_all(owner.socket_, what, sent_);
+    owner.phase_ = phase::handling;
     if (open_)
-        c.watchdog_->suspend();
+        owner.watchdog_->suspend();
     if (ec) {
         broken_ = true;
         request_stream_end();
@@ -53,19 +53,19 @@ void connection::stream::on_peer_closed()
     request_stream_end();
 }
 
-async::task<void> connection::send_stream(std::shared_ptr<exchange> x)
+async::task<void> connection::send_stream(std::shared_ptr<exchange> current)
 {
     ++core_->streams;
     const std::shared_ptr<void> counted(nullptr, [core = core_](void*) { --core->streams; });
     phase_ = phase::writing;
     timed_out_ = false;
     watchdog_->set_deadline(core_->settings.write_deadline);
-    const auto top = format_head(*x, x->reply, true);
+    const auto top = format_head(*current, current->reply, true);
     const write_buffers what = {to_buffer(top), {}, {}};
     std::size_t written = 0;
     const auto head_failed = co_await write_all(socket_, what, written);
     if (head_failed) {
-        log_request(*x, x->reply.status, 0);
+        log_request(*current, current->reply.status, 0);
         co_return;
     }
 
@@ -75,31 +75,31 @@ async::task<void> connection::send_stream(std::shared_ptr<exchange> x)
     buffer_.shrink_to_fit();
     phase_ = phase::handling;
     watchdog_->suspend();
-    const bool is_chunked = x->parser->version == 11;
+    const bool is_chunked = current->parser->version == 11;
     const auto writer = std::make_shared<stream>(*this, is_chunked);
     stream_ = writer;
-    current_ = x;
+    current_ = current;
     if (last_) // the server began to stop while the handler ran
         stream_->request_stream_end();
     watch_peer();
-    auto body = [x, writer] { return x->reply.stream(*writer); };
-    start(x, std::move(body));
-    while (!x->finished)
-        co_await x->done.wait();
+    auto body = [current, writer] { return current->reply.stream(*writer); };
+    start(current, std::move(body));
+    while (!current->finished)
+        co_await current->done.wait();
     stream_ = nullptr;
     current_ = nullptr;
 
     bool failed = false;
-    if (x->failure)
+    if (current->failure)
         try {
-            std::rethrow_exception(x->failure);
+            std::rethrow_exception(current->failure);
         }
         catch (const std::exception& error) {
             // After its reader is gone a stream usually ends by being cancelled.
             failed = writer->is_open();
             if (failed)
-                x->request.log.error(
-                    "stream failed", {{"route", x->where.found->pattern}, {"detail", error.what()}});
+                current->request.log.error(
+                    "stream failed", {{"route", current->where.found->pattern}, {"detail", error.what()}});
         }
     error_code ignored;
     if (failed || writer->is_broken())
@@ -113,15 +113,15 @@ async::task<void> connection::send_stream(std::shared_ptr<exchange> x)
             socket_.close(ignored);
     }
     socket_.cancel(ignored); // ends the read of watch_peer()
-    log_request(*x, x->reply.status, writer->bytes_sent());
+    log_request(*current, current->reply.status, writer->bytes_sent());
 }
 
 // While the stream writes nothing, only a read detects that the client has gone.
 void connection::watch_peer()
 {
-    socket_.async_read_some(
-        asio::buffer(discarded_), [self = shared_from_this(), s = stream_](error_code ec, std::size_t count) {
-            if (ec == asio::error::operation_aborted || self->stream_ != s)
+    socket_.async_read_some(asio::buffer(discarded_),
+        [self = shared_from_this(), watched = stream_](error_code ec, std::size_t count) {
+            if (ec == asio::error::operation_aborted || self->stream_ != watched)
                 return;
             // The connection ends with the stream, so discard whatever the client sends, but only up to a
             // limit.
@@ -129,7 +129,7 @@ void connection::watch_peer()
             if (!ec && self->discarded_total_ < max_stream_input_bytes)
                 return self->watch_peer();
             error_code ignored;
-            s->on_peer_closed();
+            watched->on_peer_closed();
             self->socket_.close(ignored); // ends a write that is waiting
         });
 }

@@ -31,10 +31,11 @@ std::optional<int> parse_digits(std::string_view digits)
 
 } // namespace
 
-bool equals_ignore_case(std::string_view a, std::string_view b)
+bool equals_ignore_case(std::string_view left, std::string_view right)
 {
-    return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
-                                       [](char x, char y) { return base::to_lower(x) == base::to_lower(y); });
+    return left.size() == right.size() &&
+           std::equal(left.begin(), left.end(), right.begin(),
+               [](char x, char y) { return base::to_lower(x) == base::to_lower(y); });
 }
 
 bool is_token(std::string_view text)
@@ -51,9 +52,9 @@ std::optional<std::string> percent_decode(std::string_view text)
     return out && out->find('\0') == out->npos ? out : std::nullopt;
 }
 
-std::string to_http_date(std::chrono::system_clock::time_point t)
+std::string to_http_date(std::chrono::system_clock::time_point time)
 {
-    const std::time_t seconds = std::chrono::system_clock::to_time_t(t);
+    const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
     std::tm tm{};
     gmtime_r(&seconds, &tm);
     char out[40];

@@ -18,8 +18,8 @@ class tls_transport final : public transport
 {
 public:
     tls_transport(
-        asio::ip::tcp::socket s, std::shared_ptr<asio::ssl::context> context, const std::string& host)
-        : context_(std::move(context)), stream_(std::move(s), *context_), host_(host)
+        asio::ip::tcp::socket socket, std::shared_ptr<asio::ssl::context> context, const std::string& host)
+        : context_(std::move(context)), stream_(std::move(socket), *context_), host_(host)
     {}
 
     async::task<std::string> handshake() override
@@ -75,7 +75,7 @@ struct tls::impl
     std::shared_ptr<asio::ssl::context> context;
 };
 
-tls::tls(const client_settings& s) : impl_(std::make_shared<impl>())
+tls::tls(const client_settings& options) : impl_(std::make_shared<impl>())
 {
     impl_->context = std::make_shared<asio::ssl::context>(asio::ssl::context::tls_client);
     auto& context = *impl_->context;
@@ -84,13 +84,13 @@ tls::tls(const client_settings& s) : impl_(std::make_shared<impl>())
     SSL_CTX_set_mode(native, SSL_MODE_RELEASE_BUFFERS); // kept connections are idle most of the time
     static constexpr unsigned char alpn[] = {8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
     SSL_CTX_set_alpn_protos(native, alpn, sizeof alpn);
-    context.set_verify_mode(s.verify_tls ? asio::ssl::verify_peer : asio::ssl::verify_none);
+    context.set_verify_mode(options.verify_tls ? asio::ssl::verify_peer : asio::ssl::verify_none);
     error_code ec;
-    if (s.ca_file.empty())
+    if (options.ca_file.empty())
         context.set_default_verify_paths(ec);
     else
-        context.load_verify_file(s.ca_file, ec);
-    if (ec && s.verify_tls)
+        context.load_verify_file(options.ca_file, ec);
+    if (ec && options.verify_tls)
         throw base::bad_configuration("could not load the CA file: " + ec.message());
 }
 

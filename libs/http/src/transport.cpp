@@ -14,7 +14,7 @@ namespace asio = boost::asio;
 class plain_transport final : public transport
 {
 public:
-    explicit plain_transport(asio::ip::tcp::socket s) : socket_(std::move(s)) {}
+    explicit plain_transport(asio::ip::tcp::socket socket) : socket_(std::move(socket)) {}
 
     async::task<std::string> handshake() override { co_return std::string{}; }
 

@@ -45,7 +45,7 @@ class tls
 {
 public:
     // Throws base::bad_configuration when ca_file can't be used.
-    explicit tls(const client_settings& s);
+    explicit tls(const client_settings& options);
     ~tls();
     tls(const tls&) = delete;
 

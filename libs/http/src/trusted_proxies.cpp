@@ -31,9 +31,10 @@ std::optional<ip::address> parse_address(std::string_view text)
     return out;
 }
 
-std::array<unsigned char, 16> to_ipv6_bytes(const ip::address& a)
+std::array<unsigned char, 16> to_ipv6_bytes(const ip::address& address)
 {
-    return a.is_v4() ? ip::make_address_v6(ip::v4_mapped, a.to_v4()).to_bytes() : a.to_v6().to_bytes();
+    return address.is_v4() ? ip::make_address_v6(ip::v4_mapped, address.to_v4()).to_bytes()
+                           : address.to_v6().to_bytes();
 }
 
 // Empty parts are left out. Quotes don't join parts: no address has a comma, and the first part may come from
@@ -50,10 +51,10 @@ std::vector<std::string_view> split_list(std::string_view text, char mark)
     return out;
 }
 
-std::string joined_header_values(const headers& h, std::string_view wanted)
+std::string joined_header_values(const headers& fields, std::string_view wanted)
 {
     std::string out;
-    for (const auto& [name, value] : h.all())
+    for (const auto& [name, value] : fields.all())
         if (equals_ignore_case(name, wanted))
             out += (out.empty() ? "" : ",") + value;
     return out;
@@ -132,21 +133,21 @@ bool trusted_proxies::contains(std::string_view address) const
     if (!parsed)
         return false;
     const auto bytes = to_ipv6_bytes(*parsed);
-    return std::any_of(networks_.begin(), networks_.end(), [&](const network& n) {
-        const auto whole = static_cast<std::size_t>(n.bits / 8);
-        const int rest = n.bits % 8;
-        return std::equal(bytes.begin(), bytes.begin() + n.bits / 8, n.address.begin()) &&
-               (rest == 0 || ((bytes[whole] ^ n.address[whole]) >> (8 - rest)) == 0);
+    return std::any_of(networks_.begin(), networks_.end(), [&](const network& trusted) {
+        const auto whole = static_cast<std::size_t>(trusted.bits / 8);
+        const int rest = trusted.bits % 8;
+        return std::equal(bytes.begin(), bytes.begin() + trusted.bits / 8, trusted.address.begin()) &&
+               (rest == 0 || ((bytes[whole] ^ trusted.address[whole]) >> (8 - rest)) == 0);
     });
 }
 
-trusted_proxies::caller trusted_proxies::caller_of(const std::string& peer, const headers& h) const
+trusted_proxies::caller trusted_proxies::caller_of(const std::string& peer, const headers& fields) const
 {
     caller out{peer, {}};
     if (!contains(peer))
         return out;
-    const bool is_usual = h.has("X-Forwarded-For");
-    const auto line = joined_header_values(h, is_usual ? "X-Forwarded-For" : "Forwarded");
+    const bool is_usual = fields.has("X-Forwarded-For");
+    const auto line = joined_header_values(fields, is_usual ? "X-Forwarded-For" : "Forwarded");
     const auto chain = split_list(line, ',');
     for (auto noted = chain.rbegin(); noted != chain.rend(); ++noted) {
         const auto address = parse_forwarded_address(is_usual ? *noted : forwarded_for_value(*noted));

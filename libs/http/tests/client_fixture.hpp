@@ -26,16 +26,16 @@ using send_result = base::result<client_response>;
 
 inline std::string gzip(const std::string& plain)
 {
-    z_stream z{};
-    deflateInit2(&z, 9, Z_DEFLATED, 16 + MAX_WBITS, 8, Z_DEFAULT_STRATEGY);
-    std::string out(deflateBound(&z, plain.size()), '\0');
-    z.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(plain.data()));
-    z.avail_in = static_cast<uInt>(plain.size());
-    z.next_out = reinterpret_cast<Bytef*>(out.data());
-    z.avail_out = static_cast<uInt>(out.size());
-    deflate(&z, Z_FINISH);
-    out.resize(z.total_out);
-    deflateEnd(&z);
+    z_stream stream{};
+    deflateInit2(&stream, 9, Z_DEFLATED, 16 + MAX_WBITS, 8, Z_DEFAULT_STRATEGY);
+    std::string out(deflateBound(&stream, plain.size()), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(plain.data()));
+    stream.avail_in = static_cast<uInt>(plain.size());
+    stream.next_out = reinterpret_cast<Bytef*>(out.data());
+    stream.avail_out = static_cast<uInt>(out.size());
+    deflate(&stream, Z_FINISH);
+    out.resize(stream.total_out);
+    deflateEnd(&stream);
     return out;
 }
 
@@ -54,16 +54,16 @@ struct stub_server
 {
     stub_server(boost::asio::io_context& loop,
         std::function<std::string(const std::string& request, int number)> next)
-        : server(loop, [this, next](peer& p, int) -> async::task<void> {
+        : server(loop, [this, next](peer& client, int) -> async::task<void> {
               for (;;) {
-                  auto request = co_await p.read_until("\r\n\r\n");
+                  auto request = co_await client.read_until("\r\n\r\n");
                   if (request.empty())
                       break;
                   if (const auto at = request.find("Content-Length: "); at != std::string::npos)
-                      request += co_await p.read_bytes(std::stoul(request.substr(at + 16)));
+                      request += co_await client.read_bytes(std::stoul(request.substr(at + 16)));
                   requests.push_back(request);
                   const auto text = next(request, static_cast<int>(requests.size()));
-                  const bool alive = co_await p.send(text);
+                  const bool alive = co_await client.send(text);
                   if (!alive)
                       break;
               }
@@ -86,24 +86,24 @@ struct fixture
     }
     client_request make_post_request(const std::string& url, const std::string& body = "{}")
     {
-        client_request r;
-        r.method = "POST";
-        r.url = url;
-        r.body = body;
-        return r;
+        client_request request;
+        request.method = "POST";
+        request.url = url;
+        request.body = body;
+        return request;
     }
 
-    send_result send(client& web, client_request r)
+    send_result send(client& web, client_request request)
     {
         return testkit::run(loop, [&]() -> async::task<send_result> {
-            auto out = co_await web.send(r);
+            auto out = co_await web.send(request);
             co_return out;
         });
     }
-    send_result send(client_request r, client_settings s = {})
+    send_result send(client_request request, client_settings options = {})
     {
-        client web(loop.get_executor(), std::move(s));
-        return send(web, std::move(r));
+        client web(loop.get_executor(), std::move(options));
+        return send(web, std::move(request));
     }
 
     // The result of a request to a server that runs `script` on its first connection.
@@ -116,18 +116,18 @@ struct fixture
     }
 };
 
-inline bool failed_with(const send_result& a, errc code)
+inline bool failed_with(const send_result& result, errc code)
 {
-    if (!a)
-        UNSCOPED_INFO(a.error().code.message() << ": " << a.error().detail);
-    return !a && a.error().code == code;
+    if (!result)
+        UNSCOPED_INFO(result.error().code.message() << ": " << result.error().detail);
+    return !result && result.error().code == code;
 }
 
 inline scripted_server::script respond_and_close(std::string text)
 {
-    return [text](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send(text);
+    return [text](peer& client, int) -> async::task<void> {
+        const auto request = co_await client.read_until("\r\n\r\n");
+        co_await client.send(text);
     };
 }
 

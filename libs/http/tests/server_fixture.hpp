@@ -20,9 +20,9 @@ using namespace std::chrono_literals;
 namespace wire = testkit::wire;
 using wire::dial;
 
-inline route make_route(std::string method, std::string pattern, handler h)
+inline route make_route(std::string method, std::string pattern, handler handle)
 {
-    return route{std::move(method), std::move(pattern), std::move(h)};
+    return route{std::move(method), std::move(pattern), std::move(handle)};
 }
 
 inline route text_route(std::string method, std::string pattern, std::string text)
@@ -41,8 +41,8 @@ inline route echo_route(std::string pattern)
 // A server that starts and stops around one test.
 struct test_server
 {
-    explicit test_server(std::vector<route> routes, server_settings s = {})
-        : settings_(std::move(s)), routes_(std::move(routes))
+    explicit test_server(std::vector<route> routes, server_settings options = {})
+        : settings_(std::move(options)), routes_(std::move(routes))
     {}
 
     void run(std::function<async::task<void>(server&)> body)
@@ -86,27 +86,27 @@ inline std::string get(const std::string& target, const std::string& more = {})
     return "GET " + target + " HTTP/1.1\r\nHost: x\r\n" + more + "\r\n";
 }
 
-inline async::task<void> expect_body(wire::peer& p, std::string body)
+inline async::task<void> expect_body(wire::peer& client, std::string body)
 {
-    const auto r = co_await p.read_reply();
+    const auto r = co_await client.read_reply();
     CHECK(r.body == body);
 }
 
-inline async::task<void> expect_status(wire::peer& p, int status)
+inline async::task<void> expect_status(wire::peer& client, int status)
 {
-    const auto r = co_await p.read_reply();
+    const auto r = co_await client.read_reply();
     CHECK(r.status == status);
 }
 
-inline async::task<void> expect_rest(wire::peer& p, std::string rest)
+inline async::task<void> expect_rest(wire::peer& client, std::string rest)
 {
-    const auto r = co_await p.read_all();
+    const auto r = co_await client.read_all();
     CHECK(r == rest);
 }
 
-inline async::task<void> expect_head(wire::peer& p, std::string head)
+inline async::task<void> expect_head(wire::peer& client, std::string head)
 {
-    const auto r = co_await p.read_until("\r\n\r\n");
+    const auto r = co_await client.read_until("\r\n\r\n");
     CHECK(r == head);
 }
 
@@ -116,9 +116,9 @@ inline async::task<void> expect_soon(const bool& flag)
     CHECK(came);
 }
 
-inline std::string error_of(const wire::reply& r)
+inline std::string error_of(const wire::reply& reply)
 {
-    return nlohmann::json::parse(r.body).at("error");
+    return nlohmann::json::parse(reply.body).at("error");
 }
 
 } // namespace coursegate::http::tests

@@ -13,9 +13,9 @@ namespace {
 struct images_errors final : std::error_category
 {
     const char* name() const noexcept override { return "images"; }
-    std::string message(int e) const override
+    std::string message(int code) const override
     {
-        switch (static_cast<errc>(e)) {
+        switch (static_cast<errc>(code)) {
         case errc::unknown_kind:
             return "the image is not a JPEG, PNG or still WebP";
         case errc::too_large:
@@ -44,9 +44,9 @@ const std::error_category& images_category() noexcept
     return category;
 }
 
-std::error_code make_error_code(errc e) noexcept
+std::error_code make_error_code(errc code) noexcept
 {
-    return {static_cast<int>(e), images_category()};
+    return {static_cast<int>(code), images_category()};
 }
 
 base::result<bitmap> decode(std::string_view file, const limits& wanted)
@@ -63,14 +63,14 @@ catch (const refusal& refused) {
     return image_error(refused.reason);
 }
 
-std::string encode_jpeg(const bitmap& p, const limits& bounds)
+std::string encode_jpeg(const bitmap& image, const limits& bounds)
 {
-    auto shown = scale_down(p, bounds.width, bounds.height);
+    auto shown = scale_down(image, bounds.width, bounds.height);
     for (std::size_t i = 0; i < shown.rgba.size(); i += channels)
-        for (std::size_t c = 0; c < 3; ++c) {
+        for (std::size_t channel = 0; channel < 3; ++channel) {
             const int opaque = shown.rgba[i + 3];
-            shown.rgba[i + c] =
-                static_cast<std::uint8_t>((shown.rgba[i + c] * opaque + 255 * (255 - opaque)) / 255);
+            shown.rgba[i + channel] =
+                static_cast<std::uint8_t>((shown.rgba[i + channel] * opaque + 255 * (255 - opaque)) / 255);
         }
     constexpr int best = 82;
     constexpr int worst = 40;
@@ -85,9 +85,9 @@ std::string encode_jpeg(const bitmap& p, const limits& bounds)
     }
 }
 
-std::string encode_png(const bitmap& p, const limits& bounds)
+std::string encode_png(const bitmap& picture, const limits& bounds)
 {
-    auto shown = scale_down(p, bounds.width, bounds.height);
+    auto shown = scale_down(picture, bounds.width, bounds.height);
     for (;;) {
         png_image image{};
         image.version = PNG_IMAGE_VERSION;
@@ -108,10 +108,10 @@ std::string encode_png(const bitmap& p, const limits& bounds)
 
 base::result<std::string> reencode_as_jpeg(std::string_view file, const limits& bounds)
 {
-    const auto p = decode(file, bounds);
-    if (!p.has_value())
-        return p.error();
-    return encode_jpeg(*p, bounds);
+    const auto image = decode(file, bounds);
+    if (!image.has_value())
+        return image.error();
+    return encode_jpeg(*image, bounds);
 }
 
 } // namespace coursegate::images

@@ -118,12 +118,12 @@ bitmap read_jpeg_pixels(jpeg_decompress_struct& reader, dimensions size, std::st
     const cmyk_converter inks(is_cmyk ? profile : "");
     scaler small({static_cast<int>(reader.output_width), static_cast<int>(reader.output_height)}, size);
     std::vector<std::uint8_t> row(std::size_t{reader.output_width} * channels);
-    for (std::size_t y = 0; y < reader.output_height; ++y) {
+    for (std::size_t row_index = 0; row_index < reader.output_height; ++row_index) {
         auto* pixels = row.data();
         jpeg_read_scanlines(&reader, &pixels, 1);
         if (is_cmyk)
             inks.to_rgba(row);
-        small.add_row(pixels, y);
+        small.add_row(pixels, row_index);
     }
     return to_srgb(small.result(), is_cmyk ? "" : profile);
 }

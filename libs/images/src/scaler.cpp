@@ -41,25 +41,27 @@ scaler::scaler(dimensions from, dimensions to)
 {}
 
 // The loops call no function, because the development images are not optimised.
-void scaler::add_row(const std::uint8_t* rgba, std::size_t y, std::size_t first_x, std::size_t step_x)
+void scaler::add_row(const std::uint8_t* rgba, std::size_t row_index, std::size_t first_x, std::size_t step_x)
 {
     auto* const row = row_.data();
     const auto* const columns = columns_.data();
-    for (std::size_t x = first_x, end = columns_.size(); x < end; x += step_x, rgba += channels) {
+    for (std::size_t column = first_x, end = columns_.size(); column < end;
+        column += step_x, rgba += channels)
+    {
         const auto pixel =
             color{static_cast<float>(rgba[0]), static_cast<float>(rgba[1]), static_cast<float>(rgba[2]), 1} *
             static_cast<float>(rgba[3]);
-        const auto& across = columns[x];
+        const auto& across = columns[column];
         row[across.index] += pixel * across.weight;
         row[across.index + 1] += pixel * across.next_weight;
     }
     const auto width = static_cast<std::size_t>(to_.width);
-    const auto& down = rows_.at(y);
+    const auto& down = rows_.at(row_index);
     auto* const sums = sums_.data() + down.index * width;
-    for (std::size_t x = 0; x < width; ++x) {
-        sums[x] += row[x] * down.weight;
-        sums[x + width] += row[x] * down.next_weight;
-        row[x] = color{};
+    for (std::size_t column = 0; column < width; ++column) {
+        sums[column] += row[column] * down.weight;
+        sums[column + width] += row[column] * down.next_weight;
+        row[column] = color{};
     }
 }
 

@@ -20,8 +20,9 @@ class scaler
 public:
     scaler(dimensions from, dimensions to); // `to` is not larger than `from`
 
-    // `rgba` has the pixels `first_x`, `first_x + step_x` and so on of row `y`. Rows may come in any order.
-    void add_row(const std::uint8_t* rgba, std::size_t y, std::size_t first_x = 0, std::size_t step_x = 1);
+    // `rgba` has the pixels `first_x`, `first_x + step_x` and so on of row `row_index`. Rows may come in any order.
+    void add_row(
+        const std::uint8_t* rgba, std::size_t row_index, std::size_t first_x = 0, std::size_t step_x = 1);
     bitmap result() const;
 
 private:

@@ -26,7 +26,7 @@ parse_result<amount> parse_amount(std::string_view text, int decimals)
         if (needed <= static_cast<std::size_t>(decimals) && !is_unclear)
             out.value = amount{whole + (needed == 0 ? "" : "." + fraction.substr(0, needed)), is_guessed};
     };
-    std::smatch m;
+    std::smatch match;
     if (written.size() <= max_length) {
         const bool has_two_meanings = std::regex_match(written, thousands);
         if (has_two_meanings && decimals > 2 && written.find(',') != written.npos) {
@@ -36,10 +36,10 @@ parse_result<amount> parse_amount(std::string_view text, int decimals)
             out.error.values = {{"typed", written}};
             return out;
         }
-        if (!(has_two_meanings && decimals > 2) && std::regex_match(written, m, in_groups))
-            read(m[1], m[3], has_two_meanings);
-        else if (std::regex_match(written, m, in_one))
-            read(m[1], m[2], false);
+        if (!(has_two_meanings && decimals > 2) && std::regex_match(written, match, in_groups))
+            read(match[1], match[3], has_two_meanings);
+        else if (std::regex_match(written, match, in_one))
+            read(match[1], match[2], false);
     }
     if (!out.value) {
         out.error.text =

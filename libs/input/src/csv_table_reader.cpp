@@ -24,14 +24,14 @@ constexpr int max_lines_of_cell = 200; // an unclosed quote must not swallow the
 
 // Turns every kind of blank into a space and removes invisible characters. Keeps tabs and line ends, which
 // delimit cells.
-utf8proc_int32_t map_table_whitespace(utf8proc_int32_t c, void*)
+utf8proc_int32_t map_table_whitespace(utf8proc_int32_t code_point, void*)
 {
-    const auto kind = utf8proc_category(c);
+    const auto kind = utf8proc_category(code_point);
     if (kind == UTF8PROC_CATEGORY_ZS || kind == UTF8PROC_CATEGORY_ZL || kind == UTF8PROC_CATEGORY_ZP)
         return ' ';
-    if (kind != UTF8PROC_CATEGORY_CC || c == '\t' || c == '\r' || c == '\n')
-        return c;
-    return c == 0 ? 0xFFFD : ' ';
+    if (kind != UTF8PROC_CATEGORY_CC || code_point == '\t' || code_point == '\r' || code_point == '\n')
+        return code_point;
+    return code_point == 0 ? 0xFFFD : ' ';
 }
 
 std::string normalize_table_text(const std::string& text)
@@ -152,13 +152,13 @@ std::tuple<int, int> separator_score(std::string_view text, char separator)
         bool has_text = false;
         bool has_quotes = false;
         for (bool ends = false; !ends;) {
-            const auto c = rest.read_cell();
+            const auto next = rest.read_cell();
             if (++in_row > static_cast<int>(max_row_cells))
                 return {0, 0};
-            like_prose += c.is_followed_by_blank;
-            has_text = has_text || !base::trimmed(c.text).empty();
-            has_quotes = has_quotes || c.is_quoted;
-            ends = c.ends_row;
+            like_prose += next.is_followed_by_blank;
+            has_text = has_text || !base::trimmed(next.text).empty();
+            has_quotes = has_quotes || next.is_quoted;
+            ends = next.ends_row;
         }
         cells += in_row > 1 ? in_row : 0; // a row of empty cells still counts, as a tie-breaker
         if (!has_text)
@@ -195,14 +195,14 @@ char take_declared_separator(std::string_view& text)
     return first.back();
 }
 
-std::string cell_text(const cell& c)
+std::string cell_text(const cell& source)
 {
-    const auto text = base::trimmed(c.text);
+    const auto text = base::trimmed(source.text);
     std::string out;
     out.reserve(text.size());
     for (std::size_t at = 0; at < text.size(); ++at) {
         out += text[at];
-        if (c.is_quoted && text.substr(at, 2) == "\"\"")
+        if (source.is_quoted && text.substr(at, 2) == "\"\"")
             ++at;
     }
     // Remove the escapes that keep a spreadsheet from reading a cell as a formula or a number: '+380…,

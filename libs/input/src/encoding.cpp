@@ -92,21 +92,21 @@ const char* detect_bomless_utf16(std::string_view bytes)
     return zeros[0] > enough && zeros[1] == 0 ? "UTF-16BE" : nullptr;
 }
 
-bool is_ascii_letter(utf8proc_int32_t c)
+bool is_ascii_letter(utf8proc_int32_t code_point)
 {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    return (code_point >= 'a' && code_point <= 'z') || (code_point >= 'A' && code_point <= 'Z');
 }
 
-bool is_lower_cyrillic(utf8proc_int32_t c)
+bool is_lower_cyrillic(utf8proc_int32_t code_point)
 {
-    return (c >= 0x430 && c <= 0x44F) || c == 0x451 || c == 0x454 || c == 0x456 || c == 0x457 || c == 0x45E ||
-           c == 0x491;
+    return (code_point >= 0x430 && code_point <= 0x44F) || code_point == 0x451 || code_point == 0x454 ||
+           code_point == 0x456 || code_point == 0x457 || code_point == 0x45E || code_point == 0x491;
 }
 
-bool is_upper_cyrillic(utf8proc_int32_t c)
+bool is_upper_cyrillic(utf8proc_int32_t code_point)
 {
-    return (c >= 0x410 && c <= 0x42F) || c == 0x401 || c == 0x404 || c == 0x406 || c == 0x407 || c == 0x40E ||
-           c == 0x490;
+    return (code_point >= 0x410 && code_point <= 0x42F) || code_point == 0x401 || code_point == 0x404 ||
+           code_point == 0x406 || code_point == 0x407 || code_point == 0x40E || code_point == 0x490;
 }
 
 // Scores how much the text looks like Russian, Ukrainian or a western language.
@@ -117,18 +117,18 @@ int language_score(std::string_view text)
     int out = 0;
     utf8proc_int32_t before = 0;
     for (std::size_t at = 0; at < text.size();) {
-        const auto [c, size] = decode_utf8_at(text, at);
+        const auto [code_point, size] = decode_utf8_at(text, at);
         at += std::max<std::size_t>(size, 1);
-        const auto letter = static_cast<char32_t>(c);
-        if (is_lower_cyrillic(c))
+        const auto letter = static_cast<char32_t>(code_point);
+        if (is_lower_cyrillic(code_point))
             out += is_ascii_letter(before) ? -2 : frequent.find(letter) != frequent.npos ? 2 : 1;
-        else if (is_upper_cyrillic(c))
+        else if (is_upper_cyrillic(code_point))
             out += is_ascii_letter(before) || is_lower_cyrillic(before) ? -2 : 1;
-        else if (c >= 0xC0 && c < 0x180) // é, ü, ł: among plain letters
+        else if (code_point >= 0xC0 && code_point < 0x180) // é, ü, ł: among plain letters
             out += is_ascii_letter(before) ? 1 : -1;
-        else if (c >= 0x80 && signs.find(letter) == signs.npos)
+        else if (code_point >= 0x80 && signs.find(letter) == signs.npos)
             out -= 2;
-        before = c;
+        before = code_point;
     }
     return out;
 }

@@ -44,16 +44,17 @@ std::string strip_thousands_separators(const std::string& text)
 parse_result<std::string> expand_exponent(const std::string& text)
 {
     parse_result<std::string> out;
-    const auto e = std::min(text.find_first_of("eE"), text.size());
-    const auto mantissa = std::string_view(text).substr(0, e);
+    const auto exponent_at = std::min(text.find_first_of("eE"), text.size());
+    const auto mantissa = std::string_view(text).substr(0, exponent_at);
     const auto point = std::min(mantissa.find_first_of(".,"), mantissa.size());
     const auto whole = mantissa.substr(0, point);
     const auto fraction = mantissa.substr(std::min(point + 1, mantissa.size()));
     if (!is_digits(whole) || (point < mantissa.size() && !is_digits(fraction)))
         return out;
     std::size_t exponent = 0;
-    if (e < text.size()) {
-        const auto first = text.data() + e + (text.find('+', e) == e + 1 ? 2 : 1);
+    if (exponent_at < text.size()) {
+        const auto first =
+            text.data() + exponent_at + (text.find('+', exponent_at) == exponent_at + 1 ? 2 : 1);
         const auto read = std::from_chars(first, text.data() + text.size(), exponent);
         if (read.ec != std::errc() || read.ptr != text.data() + text.size())
             return out;

@@ -33,17 +33,17 @@ std::string to_latin_layout(std::string_view text)
     constexpr std::string_view keys = "f,dult;pbqrkvyjghcnea[wxio]sm'.z"; // а to я
     std::string out;
     for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto c = static_cast<unsigned char>(text[i]);
+        const auto byte = static_cast<unsigned char>(text[i]);
         const auto next = i + 1 < text.size() ? static_cast<unsigned char>(text[i + 1]) : 0U;
-        if (c == 0xD0 && next >= 0xB0)
+        if (byte == 0xD0 && next >= 0xB0)
             out += keys[next - 0xB0];
-        else if (c == 0xD1 && next >= 0x80 && next <= 0x8F)
+        else if (byte == 0xD1 && next >= 0x80 && next <= 0x8F)
             out += keys[next - 0x80 + 16];
-        else if (c == 0xD1 && next == 0x96) // і
+        else if (byte == 0xD1 && next == 0x96) // і
             out += 's';
-        else if (c == 0xD1 && next == 0x97) // ї
+        else if (byte == 0xD1 && next == 0x97) // ї
             out += ']';
-        else if (c == 0xD1 && next == 0x94) // є
+        else if (byte == 0xD1 && next == 0x94) // є
             out += '\'';
         else {
             out += text[i];

@@ -17,12 +17,12 @@ std::optional<std::u32string> decode_utf8(std::string_view text)
 {
     std::u32string out;
     while (!text.empty()) {
-        utf8proc_int32_t c = 0;
+        utf8proc_int32_t code_point = 0;
         const auto length = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-            static_cast<utf8proc_ssize_t>(text.size()), &c);
+            static_cast<utf8proc_ssize_t>(text.size()), &code_point);
         if (length <= 0)
             return std::nullopt;
-        out.push_back(static_cast<char32_t>(c));
+        out.push_back(static_cast<char32_t>(code_point));
         text.remove_prefix(static_cast<std::size_t>(length));
     }
     return out;
@@ -63,8 +63,8 @@ bool is_host_name(const std::u32string& host)
     bool has_latin = false, has_other = false; // in the current label
     bool any_other = false;
     std::size_t length = 0;
-    for (const auto c : host) {
-        if (c == U'.') {
+    for (const auto code_point : host) {
+        if (code_point == U'.') {
             if (length == 0)
                 return false;
             has_latin = has_other = false;
@@ -72,9 +72,9 @@ bool is_host_name(const std::u32string& host)
             continue;
         }
         ++length;
-        if (is_cased_letter(c))
-            (c < after_latin ? has_latin : has_other) = true;
-        else if (c != U'-' && c != U'_' && (c < U'0' || c > U'9'))
+        if (is_cased_letter(code_point))
+            (code_point < after_latin ? has_latin : has_other) = true;
+        else if (code_point != U'-' && code_point != U'_' && (code_point < U'0' || code_point > U'9'))
             return false;
         if (has_latin && has_other)
             return false;

@@ -16,22 +16,24 @@ namespace {
 // time to order combining marks, and an attacker could send nothing but marks.
 constexpr std::size_t max_composed = 1000;
 
-bool is_blank(utf8proc_int32_t c)
+bool is_blank(utf8proc_int32_t code_point)
 {
-    const auto kind = utf8proc_category(c);
+    const auto kind = utf8proc_category(code_point);
     return kind == UTF8PROC_CATEGORY_ZS || kind == UTF8PROC_CATEGORY_ZL || kind == UTF8PROC_CATEGORY_ZP;
 }
 
-utf8proc_int32_t map_whitespace(utf8proc_int32_t c, void*)
+utf8proc_int32_t map_whitespace(utf8proc_int32_t code_point, void*)
 {
-    return is_blank(c) ? ' ' : c;
+    return is_blank(code_point) ? ' ' : code_point;
 }
 
-utf8proc_int32_t map_to_ascii(utf8proc_int32_t c, void*)
+utf8proc_int32_t map_to_ascii(utf8proc_int32_t code_point, void*)
 {
     constexpr utf8proc_int32_t first_wide = 0xFF01; // U+FF01 to U+FF5E are ! to ~
     constexpr utf8proc_int32_t last_wide = 0xFF5E;
-    return is_blank(c) ? ' ' : c >= first_wide && c <= last_wide ? c - first_wide + '!' : c;
+    return is_blank(code_point)                                  ? ' '
+           : code_point >= first_wide && code_point <= last_wide ? code_point - first_wide + '!'
+                                                                 : code_point;
 }
 
 std::string map_characters(std::string_view text, int options, utf8proc_custom_func each)
@@ -101,10 +103,10 @@ std::u32string without_invisible(std::u32string_view rest)
 std::string indentation_of(std::string_view line)
 {
     std::string out;
-    for (const auto c : to_code_points(line)) {
-        if (c != U' ' && c != U'\t' && c != U'\u00A0')
+    for (const auto code_point : to_code_points(line)) {
+        if (code_point != U' ' && code_point != U'\t' && code_point != U'\u00A0')
             break;
-        out += c == U'\t' ? '\t' : ' ';
+        out += code_point == U'\t' ? '\t' : ' ';
     }
     return out;
 }
@@ -148,13 +150,15 @@ std::string_view grapheme_prefix(std::string_view text, std::size_t max_length)
     const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
     utf8proc_int32_t before = '\n', state = 0;
     for (std::size_t at = 0, boundary = 0, count = 0; at < text.size(); ++count) {
-        utf8proc_int32_t c = 0;
-        const auto size = utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(text.size() - at), &c);
-        if (utf8proc_grapheme_break_stateful(before, c, &state) || at - boundary > max_grapheme_bytes)
+        utf8proc_int32_t code_point = 0;
+        const auto size =
+            utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(text.size() - at), &code_point);
+        if (utf8proc_grapheme_break_stateful(before, code_point, &state) ||
+            at - boundary > max_grapheme_bytes)
             boundary = at;
         if (count == max_length)
             return text.substr(0, boundary);
-        before = c;
+        before = code_point;
         at += size > 0 ? static_cast<std::size_t>(size) : 1;
     }
     return text;
@@ -206,12 +210,13 @@ std::string fold_without_punctuation(std::string_view text)
     std::string out;
     const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(all.data());
     for (std::size_t at = 0; at < all.size();) {
-        utf8proc_int32_t c = 0;
-        const auto size = utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(all.size() - at), &c);
+        utf8proc_int32_t code_point = 0;
+        const auto size =
+            utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(all.size() - at), &code_point);
         const auto length = size > 0 ? static_cast<std::size_t>(size) : 1;
-        const auto kind = size > 0 ? utf8proc_category(c) : UTF8PROC_CATEGORY_CN;
+        const auto kind = size > 0 ? utf8proc_category(code_point) : UTF8PROC_CATEGORY_CN;
         const bool is_punctuation = kind >= UTF8PROC_CATEGORY_PC && kind <= UTF8PROC_CATEGORY_PO;
-        if (c == '#' || (!is_punctuation && !is_blank(c)))
+        if (code_point == '#' || (!is_punctuation && !is_blank(code_point)))
             out.append(all, at, length);
         at += length;
     }

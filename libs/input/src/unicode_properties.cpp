@@ -12,10 +12,10 @@ std::u32string to_code_points(std::string_view utf8)
 {
     std::u32string out;
     while (!utf8.empty()) {
-        utf8proc_int32_t c = 0;
+        utf8proc_int32_t code_point = 0;
         const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(utf8.data()),
-            static_cast<utf8proc_ssize_t>(utf8.size()), &c);
-        out += size > 0 ? static_cast<char32_t>(c) : U'\uFFFD';
+            static_cast<utf8proc_ssize_t>(utf8.size()), &code_point);
+        out += size > 0 ? static_cast<char32_t>(code_point) : U'\uFFFD';
         utf8.remove_prefix(size > 0 ? static_cast<std::size_t>(size) : 1);
     }
     return out;
@@ -50,12 +50,12 @@ bool is_ignorable(char32_t c)
 std::string to_ascii_digits(std::string_view utf8)
 {
     auto text = to_code_points(utf8);
-    for (auto& c : text) {
+    for (auto& code_point : text) {
         char32_t run = 0; // Unicode keeps each set of digits together, from zero to nine
-        while (c > 0x7F && general_category(c - run) == "Nd")
+        while (code_point > 0x7F && general_category(code_point - run) == "Nd")
             ++run;
         if (run > 0)
-            c = U'0' + (run - 1) % 10;
+            code_point = U'0' + (run - 1) % 10;
     }
     return to_utf8(text);
 }

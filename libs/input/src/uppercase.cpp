@@ -20,15 +20,16 @@ std::string normalize_uppercase(std::string_view text)
     const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(all.data());
     std::string out;
     for (std::size_t at = 0; at < all.size();) {
-        utf8proc_int32_t c = 0;
-        const auto size = utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(all.size() - at), &c);
+        utf8proc_int32_t code_point = 0;
+        const auto size =
+            utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(all.size() - at), &code_point);
         if (size <= 0)
             return all;
         at += static_cast<std::size_t>(size);
-        if (c == ' ')
+        if (code_point == ' ')
             continue;
         std::array<utf8proc_uint8_t, 4> letter{};
-        const auto length = utf8proc_encode_char(utf8proc_toupper(c), letter.data());
+        const auto length = utf8proc_encode_char(utf8proc_toupper(code_point), letter.data());
         out.append(letter.begin(), letter.begin() + length);
     }
     return out;

@@ -7,9 +7,11 @@ namespace coursegate::log {
 namespace {
 
 // Length of the well-formed UTF-8 sequence at the front (Unicode table 3-7), 0 when there is none.
-std::size_t utf8_sequence_length(std::string_view s)
+std::size_t utf8_sequence_length(std::string_view text)
 {
-    const auto byte = [&](std::size_t i) { return i < s.size() ? static_cast<unsigned char>(s[i]) : 0U; };
+    const auto byte = [&](std::size_t i) {
+        return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U;
+    };
     const auto tail = [&](std::size_t i) { return byte(i) >= 0x80 && byte(i) <= 0xbf; };
     const auto b0 = byte(0);
     const auto b1 = byte(1);
@@ -49,36 +51,37 @@ void append_escaped(std::string& out, std::string_view text)
             text.remove_prefix(1);
             continue;
         }
-        const auto c = static_cast<unsigned char>(text.front());
+        const auto byte = static_cast<unsigned char>(text.front());
         if (length > 1) {
             const auto whole = text.substr(0, length);
             if (whole == "\xe2\x80\xa8")
                 append_unicode_escape(out, 0x2028);
             else if (whole == "\xe2\x80\xa9")
                 append_unicode_escape(out, 0x2029);
-            else if (c == 0xc2 && static_cast<unsigned char>(whole[1]) < 0xa0) // C1 controls steer terminals
+            else if (byte == 0xc2 &&
+                     static_cast<unsigned char>(whole[1]) < 0xa0) // C1 controls steer terminals
                 append_unicode_escape(out, static_cast<unsigned char>(whole[1]));
             else
                 out += whole;
         }
-        else if (c == '"')
+        else if (byte == '"')
             out += "\\\"";
-        else if (c == '\\')
+        else if (byte == '\\')
             out += "\\\\";
-        else if (c == '\n')
+        else if (byte == '\n')
             out += "\\n";
-        else if (c == '\r')
+        else if (byte == '\r')
             out += "\\r";
-        else if (c == '\t')
+        else if (byte == '\t')
             out += "\\t";
-        else if (c == '\b')
+        else if (byte == '\b')
             out += "\\b";
-        else if (c == '\f')
+        else if (byte == '\f')
             out += "\\f";
-        else if (c < 0x20 || c == 0x7f)
-            append_unicode_escape(out, c);
+        else if (byte < 0x20 || byte == 0x7f)
+            append_unicode_escape(out, byte);
         else
-            out += static_cast<char>(c);
+            out += static_cast<char>(byte);
         text.remove_prefix(length);
     }
 }

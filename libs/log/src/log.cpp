@@ -114,47 +114,48 @@ void append_text(std::string& line, const redactor* secrets, std::string_view te
     line += '"';
 }
 
-void append_value(std::string& line, const redactor* secrets, const value& v)
+void append_value(std::string& line, const redactor* secrets, const value& content)
 {
-    if (const auto* flag = std::get_if<bool>(&v.get())) {
+    if (const auto* flag = std::get_if<bool>(&content.get())) {
         line += *flag ? "true" : "false";
         return;
     }
-    if (const auto* text = std::get_if<std::string>(&v.get())) {
+    if (const auto* text = std::get_if<std::string>(&content.get())) {
         append_text(line, secrets, *text);
         return;
     }
     std::string number;
-    if (const auto* whole = std::get_if<std::int64_t>(&v.get()))
+    if (const auto* whole = std::get_if<std::int64_t>(&content.get()))
         number = fmt::format("{}", *whole);
     else
-        number = fmt::format("{}", std::get<double>(v.get()));
-    const bool is_json = !std::holds_alternative<double>(v.get()) || std::isfinite(std::get<double>(v.get()));
+        number = fmt::format("{}", std::get<double>(content.get()));
+    const bool is_json =
+        !std::holds_alternative<double>(content.get()) || std::isfinite(std::get<double>(content.get()));
     if (is_json && (secrets == nullptr || !secrets->contains_secret(number)))
         line += number;
     else
         append_text(line, secrets, number);
 }
 
-void append_field(std::string& line, const redactor* secrets, const field& f)
+void append_field(std::string& line, const redactor* secrets, const field& entry)
 {
     line += ",\"";
-    append_escaped(line, redact_and_truncate(secrets, f.name));
+    append_escaped(line, redact_and_truncate(secrets, entry.name));
     // Rename a field that would clash with the four standard names of every line.
-    if (f.name == "time" || f.name == "level" || f.name == "service" || f.name == "message")
+    if (entry.name == "time" || entry.name == "level" || entry.name == "service" || entry.name == "message")
         line += '_';
     line += "\":";
-    append_value(line, secrets, f.value);
+    append_value(line, secrets, entry.value);
 }
 
-std::string line_prefix(level l, const redactor* secrets)
+std::string line_prefix(level severity, const redactor* secrets)
 {
     std::string line;
     line.reserve(512);
     line += "{\"time\":\"";
     line += base::to_iso8601(base::now());
     line += "\",\"level\":\"";
-    line += to_string(l);
+    line += to_string(severity);
     line += '"';
     if (const auto service = global_state().service.load()) {
         line += ",\"service\":";
@@ -164,14 +165,14 @@ std::string line_prefix(level l, const redactor* secrets)
     return line;
 }
 
-void write_line(level l, std::string_view message, const std::string* prefix, fields more)
+void write_line(level severity, std::string_view message, const std::string* prefix, fields more)
 {
-    if (!enabled(l))
+    if (!enabled(severity))
         return;
     const auto secrets_held = global_state().secrets.load();
     const redactor* const secrets = secrets_held.get();
 
-    std::string line = line_prefix(l, secrets);
+    std::string line = line_prefix(severity, secrets);
     append_text(line, secrets, message);
     if (prefix != nullptr)
         line += *prefix;
@@ -184,7 +185,7 @@ void write_line(level l, std::string_view message, const std::string* prefix, fi
     if (secrets != nullptr && secrets->contains_secret(line)) {
         line = secrets->redact(line);
         if (!nlohmann::json::accept(line)) {
-            line = line_prefix(l, secrets);
+            line = line_prefix(severity, secrets);
             line += "\"*** (line redacted: it contained a secret)\"}";
         }
     }
@@ -205,9 +206,9 @@ bool parse_level(std::string_view word, level& out)
     return false;
 }
 
-std::string_view to_string(level l)
+std::string_view to_string(level severity)
 {
-    return level_names.at(static_cast<std::size_t>(l));
+    return level_names.at(static_cast<std::size_t>(severity));
 }
 
 void set_service(std::string name)
@@ -215,9 +216,9 @@ void set_service(std::string name)
     global_state().service.store(std::make_shared<const std::string>(std::move(name)));
 }
 
-void set_level(level l)
+void set_level(level severity)
 {
-    global_state().lowest.store(l, std::memory_order_relaxed);
+    global_state().lowest.store(severity, std::memory_order_relaxed);
 }
 
 level current_level()
@@ -225,17 +226,17 @@ level current_level()
     return global_state().lowest.load(std::memory_order_relaxed);
 }
 
-bool enabled(level l)
+bool enabled(level severity)
 {
-    return l >= current_level();
+    return severity >= current_level();
 }
 
-void register_secret(const base::secret& s)
+void register_secret(const base::secret& secret)
 {
     const std::lock_guard lock{global_state().changing};
     const auto before = global_state().secrets.load();
     auto after = before ? std::make_shared<redactor>(*before) : std::make_shared<redactor>();
-    if (after->add(s.expose()))
+    if (after->add(secret.expose()))
         global_state().secrets.store(std::move(after));
 }
 
@@ -250,9 +251,9 @@ std::string redact(std::string_view text)
     return secrets ? secrets->redact(text) : std::string(text);
 }
 
-sink set_sink(sink s)
+sink set_sink(sink replacement)
 {
-    return global_state().out.exchange(s == nullptr ? &write_to_stderr : s);
+    return global_state().out.exchange(replacement == nullptr ? &write_to_stderr : replacement);
 }
 
 logger logger::with(fields more) const
@@ -266,14 +267,14 @@ logger logger::with(fields more) const
     return out;
 }
 
-void logger::write(level l, std::string_view message, fields more) const
+void logger::write(level severity, std::string_view message, fields more) const
 {
-    write_line(l, message, prefix_.get(), more);
+    write_line(severity, message, prefix_.get(), more);
 }
 
-void write(level l, std::string_view message, fields more)
+void write(level severity, std::string_view message, fields more)
 {
-    write_line(l, message, nullptr, more);
+    write_line(severity, message, nullptr, more);
 }
 void debug(std::string_view message, fields more)
 {

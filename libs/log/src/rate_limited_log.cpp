@@ -17,29 +17,29 @@ void rate_limited_log::flush_summaries()
 }
 
 void rate_limited_log::write(
-    const std::string& kind, const logger& context, level l, std::string_view message, fields more)
+    const std::string& kind, const logger& context, level severity, std::string_view message, fields more)
 {
-    if (!enabled(l))
+    if (!enabled(severity))
         return;
     const std::lock_guard lock{mutex_};
     const auto now = now_();
     write_summaries(now);
     const bool is_one_of_many = minutes_.size() >= kinds_ && !minutes_.contains(kind);
-    auto& m = minutes_[is_one_of_many ? std::string() : kind];
-    if (m.ends <= now) {
-        write_summaries(m);
-        m = minute{now + std::chrono::minutes(1)};
+    auto& window = minutes_[is_one_of_many ? std::string() : kind];
+    if (window.ends <= now) {
+        write_summaries(window);
+        window = minute{now + std::chrono::minutes(1)};
     }
-    if (m.written < limit_) {
-        ++m.written;
-        context.write(l, message, more);
+    if (window.written < limit_) {
+        ++window.written;
+        context.write(severity, message, more);
         return;
     }
-    if (++m.suppressed > 1)
+    if (++window.suppressed > 1)
         return;
-    m.suppressed_level = l;
-    m.message = message;
-    m.first = is_one_of_many ? logger().with({{"of", "many networks"}}) : context.with(more);
+    window.suppressed_level = severity;
+    window.message = message;
+    window.first = is_one_of_many ? logger().with({{"of", "many networks"}}) : context.with(more);
 }
 
 void rate_limited_log::write_summaries()
@@ -62,10 +62,10 @@ void rate_limited_log::write_summaries(clock::time_point now)
             ++at;
 }
 
-void rate_limited_log::write_summaries(const minute& m)
+void rate_limited_log::write_summaries(const minute& window)
 {
-    if (m.suppressed > 0)
-        m.first.write(m.suppressed_level, m.message, {{"times", m.suppressed}});
+    if (window.suppressed > 0)
+        window.first.write(window.suppressed_level, window.message, {{"times", window.suppressed}});
 }
 
 } // namespace coursegate::log

@@ -10,10 +10,10 @@ namespace coursegate::log {
 
 namespace {
 
-std::uint32_t first_four_bytes(const char* p)
+std::uint32_t first_four_bytes(const char* bytes)
 {
     std::uint32_t out = 0;
-    std::memcpy(&out, p, sizeof out);
+    std::memcpy(&out, bytes, sizeof out);
     return out;
 }
 
@@ -34,40 +34,40 @@ std::string replace_char(std::string text, char from, std::string_view to)
     return out;
 }
 
-std::string lower(std::string s)
+std::string lower(std::string text)
 {
-    for (char& c : s) {
+    for (char& c : text) {
         if (c >= 'A' && c <= 'Z')
             c = static_cast<char>(c - 'A' + 'a');
     }
-    return s;
+    return text;
 }
 
-std::string upper(std::string s)
+std::string upper(std::string text)
 {
-    for (char& c : s) {
+    for (char& c : text) {
         if (c >= 'a' && c <= 'z')
             c = static_cast<char>(c - 'a' + 'A');
     }
-    return s;
+    return text;
 }
 
-std::string lower_escapes(std::string s) // %2B as %2b, the rest as it is
+std::string lower_escapes(std::string text) // %2B as %2b, the rest as it is
 {
-    for (std::size_t i = 0; i + 2 < s.size(); ++i) {
-        if (s[i] == '%') {
-            s[i + 1] = lower(std::string(1, s[i + 1])).front();
-            s[i + 2] = lower(std::string(1, s[i + 2])).front();
+    for (std::size_t i = 0; i + 2 < text.size(); ++i) {
+        if (text[i] == '%') {
+            text[i + 1] = lower(std::string(1, text[i + 1])).front();
+            text[i + 2] = lower(std::string(1, text[i + 2])).front();
         }
     }
-    return s;
+    return text;
 }
 
-std::string to_base64url_alphabet(std::string s)
+std::string to_base64url_alphabet(std::string text)
 {
-    std::replace(s.begin(), s.end(), '+', '-');
-    std::replace(s.begin(), s.end(), '/', '_');
-    return s;
+    std::replace(text.begin(), text.end(), '+', '-');
+    std::replace(text.begin(), text.end(), '/', '_');
+    return text;
 }
 
 } // namespace

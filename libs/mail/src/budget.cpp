@@ -76,11 +76,11 @@ budget_usage load_usage(db::transaction& tx, int daily_budget)
     constexpr std::int64_t seconds_per_day = 24 * 3600;
     budget_usage out{daily_budget};
     int charged_since = 0;
-    for (const auto& r : tx.exec(select_charges)) {
-        const auto refilled_since = db::get<std::int64_t>(r, "age") * daily_budget / (4 * seconds_per_day);
+    for (const auto& row : tx.exec(select_charges)) {
+        const auto refilled_since = db::get<std::int64_t>(row, "age") * daily_budget / (4 * seconds_per_day);
         out.spent = std::max(out.spent, ++charged_since - static_cast<int>(refilled_since));
         for (const auto& one :
-            std::set{db::get<std::string>(r, "source"), db::get<std::string>(r, "requester")})
+            std::set{db::get<std::string>(row, "source"), db::get<std::string>(row, "requester")})
             ++out.by_source[one];
     }
     return out;
@@ -88,27 +88,27 @@ budget_usage load_usage(db::transaction& tx, int daily_budget)
 
 } // namespace
 
-budget_decision decide_budget(db::transaction& tx, const queued_email& l)
+budget_decision decide_budget(db::transaction& tx, const queued_email& email)
 {
-    const auto rows =
-        tx.exec(select_recipient, l.to, l.mailbox.empty() ? l.to : l.mailbox, l.user_id, l.kind, l.source);
-    const auto r = rows[0];
-    budget_decision out{db::get_optional<base::uuid>(r, "mailbox_id")};
-    const bool is_known = l.to.empty() || db::get<bool>(r, "is_known");
-    const bool is_requested = !l.source.empty();
+    const auto rows = tx.exec(select_recipient, email.to, email.mailbox.empty() ? email.to : email.mailbox,
+        email.user_id, email.kind, email.source);
+    const auto row = rows[0];
+    budget_decision out{db::get_optional<base::uuid>(row, "mailbox_id")};
+    const bool is_known = email.to.empty() || db::get<bool>(row, "is_known");
+    const bool is_requested = !email.source.empty();
     // Else a short list of students' addresses would be enough to use up the provider's quota.
-    const bool is_flood =
-        db::get<int>(r, "today") >= light_use && db::get<int>(r, "free_for_source") >= max_requested_per_day;
+    const bool is_flood = db::get<int>(row, "today") >= light_use &&
+                          db::get<int>(row, "free_for_source") >= max_requested_per_day;
     if (is_known && !is_flood &&
-        db::get<int>(r, "today") < (is_requested ? max_requested_per_day : max_unrequested_per_day))
+        db::get<int>(row, "today") < (is_requested ? max_requested_per_day : max_unrequested_per_day))
         return out;
     // The students whom an author has added use that author's share, whatever else comes from their network.
-    const auto author = db::get_optional<std::string>(r, "written_by");
-    if (author && db::get<int>(r, "today") < max_requested_per_day)
+    const auto author = db::get_optional<std::string>(row, "written_by");
+    if (author && db::get<int>(row, "today") < max_requested_per_day)
         out.source = author;
     else
-        out.source = is_requested ? l.source : base::to_string(out.mailbox_id.value_or(base::uuid{}));
-    out.is_dropped = !is_known && db::get<int>(r, "from_source") >= max_requested_per_day;
+        out.source = is_requested ? email.source : base::to_string(out.mailbox_id.value_or(base::uuid{}));
+    out.is_dropped = !is_known && db::get<int>(row, "from_source") >= max_requested_per_day;
     return out;
 }
 

@@ -15,7 +15,7 @@ struct budget_decision
     std::optional<std::string> source{}; // whose share the email needs; nullopt: it needs no budget
     bool is_dropped = false;
 };
-budget_decision decide_budget(db::transaction& tx, const queued_email& l);
+budget_decision decide_budget(db::transaction& tx, const queued_email& email);
 
 // Charges one waiting email of the source that has used least, which makes it claimable. False: none may go now.
 bool charge_next_email(db::transaction& tx, int daily_budget);

@@ -129,25 +129,26 @@ std::string format_display_name(const std::string& name)
 
 } // namespace
 
-std::vector<std::string> format_headers(const email_message& l, const std::string& from)
+std::vector<std::string> format_headers(const email_message& email, const std::string& from)
 {
-    require_ascii_token(l.to, "the recipient address");
+    require_ascii_token(email.to, "the recipient address");
     require_ascii_token(from, "the sender address");
-    require_ascii_token(l.id, "the message ID");
+    require_ascii_token(email.id, "the message ID");
     const auto host = from.substr(from.find('@') + 1);
-    require_utf8(l.text);
-    const auto subject =
-        l.subject.find(l.school) == l.subject.npos ? l.subject + " | " + l.school : l.subject;
-    std::vector<std::string> out{"From: " + format_display_name(l.school) + "<" + from + ">",
-        "To: <" + l.to + ">", "Subject: " + encode_subject(subject), "Date: " + format_date(l.at),
-        "Message-ID: <" + l.id + "@" + host + ">", "Auto-Submitted: auto-generated"};
-    if (!l.reply_to.empty()) {
-        require_ascii_token(l.reply_to, "the reply-to address");
-        out.push_back("Reply-To: <" + l.reply_to + ">");
+    require_utf8(email.text);
+    const auto subject = email.subject.find(email.school) == email.subject.npos
+                             ? email.subject + " | " + email.school
+                             : email.subject;
+    std::vector<std::string> out{"From: " + format_display_name(email.school) + "<" + from + ">",
+        "To: <" + email.to + ">", "Subject: " + encode_subject(subject), "Date: " + format_date(email.at),
+        "Message-ID: <" + email.id + "@" + host + ">", "Auto-Submitted: auto-generated"};
+    if (!email.reply_to.empty()) {
+        require_ascii_token(email.reply_to, "the reply-to address");
+        out.push_back("Reply-To: <" + email.reply_to + ">");
     }
-    if (!l.unsubscribe_url.empty()) {
-        require_ascii_token(l.unsubscribe_url, "the unsubscribe link");
-        out.push_back("List-Unsubscribe: <" + l.unsubscribe_url + ">");
+    if (!email.unsubscribe_url.empty()) {
+        require_ascii_token(email.unsubscribe_url, "the unsubscribe link");
+        out.push_back("List-Unsubscribe: <" + email.unsubscribe_url + ">");
         out.emplace_back("List-Unsubscribe-Post: List-Unsubscribe=One-Click");
     }
     return out;

@@ -107,14 +107,14 @@ async::task<std::invoke_result_t<Body, db::transaction&>> transact_with_retry(db
 }
 
 std::optional<email_message> compose_email(
-    db::transaction& tx, const queue_hooks& hooks, const queued_email& l)
+    db::transaction& tx, const queue_hooks& hooks, const queued_email& email)
 {
-    auto out = hooks.render ? hooks.render(tx, l) : to_email_message(l);
+    auto out = hooks.render ? hooks.render(tx, email) : to_email_message(email);
     if (!out)
         return out;
-    out->id = base::to_string(l.id);
-    out->at = l.written_at;
-    out->language = l.language;
+    out->id = base::to_string(email.id);
+    out->at = email.written_at;
+    out->language = email.language;
     for (const auto& row : tx.exec(select_branding)) {
         out->school = db::get_optional<std::string>(row, "name").value_or(out->school);
         out->accent = db::get<std::string>(row, "accent");
@@ -131,12 +131,14 @@ metrics::counter& tries_counter(outcome how)
 
 } // namespace
 
-void enqueue(db::transaction& tx, const queued_email& l)
+void enqueue(db::transaction& tx, const queued_email& email)
 {
-    const auto box = l.secret_ciphertext.empty() ? db::param(nullptr) : db::bytea_param(l.secret_ciphertext);
-    const auto budget = decide_budget(tx, l);
-    tx.exec(insert_email, l.id, l.kind, l.user_id, l.to, l.language, l.subject, l.text, box, l.until,
-        l.not_before, budget.mailbox_id, budget.source, budget.is_dropped, l.source);
+    const auto box =
+        email.secret_ciphertext.empty() ? db::param(nullptr) : db::bytea_param(email.secret_ciphertext);
+    const auto budget = decide_budget(tx, email);
+    tx.exec(insert_email, email.id, email.kind, email.user_id, email.to, email.language, email.subject,
+        email.text, box, email.until, email.not_before, budget.mailbox_id, budget.source, budget.is_dropped,
+        email.source);
     tx.wake_after_commit(topic);
 }
 
@@ -149,22 +151,22 @@ std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budge
         rows = tx.exec(take_due, false);
     if (rows.empty())
         return std::nullopt;
-    const auto& r = rows[0];
-    auto out = db::read<queued_email>(r);
-    out.id = db::get<base::uuid>(r, "email_id");
-    out.to = db::get<std::string>(r, "email");
-    out.text = db::get<std::string>(r, "body");
-    out.secret_ciphertext = db::get_bytes(r, "secret_ciphertext");
-    out.written_at = db::get<base::time_point>(r, "created_at");
+    const auto& row = rows[0];
+    auto out = db::read<queued_email>(row);
+    out.id = db::get<base::uuid>(row, "email_id");
+    out.to = db::get<std::string>(row, "email");
+    out.text = db::get<std::string>(row, "body");
+    out.secret_ciphertext = db::get_bytes(row, "secret_ciphertext");
+    out.written_at = db::get<base::time_point>(row, "created_at");
     return out;
 }
 
-email_message to_email_message(const queued_email& l)
+email_message to_email_message(const queued_email& email)
 {
     email_message out;
-    out.to = l.to;
-    out.subject = l.subject;
-    out.text = l.text;
+    out.to = email.to;
+    out.subject = email.subject;
+    out.text = email.text;
     return out;
 }
 
@@ -219,22 +221,22 @@ async::task<std::chrono::microseconds> queue::send_next()
     co_return std::chrono::seconds(0);
 }
 
-async::task<result> queue::deliver(queued_email& l)
+async::task<result> queue::deliver(queued_email& email)
 {
     result done;
     done.outcome = outcome::refused;
-    if (l.until && *l.until < base::now()) {
+    if (email.until && *email.until < base::now()) {
         done.why = "the email expired before it was sent";
         co_return done;
     }
     try {
         const auto text =
-            co_await db_.transact([&](db::transaction& tx) { return compose_email(tx, hooks_, l); });
+            co_await db_.transact([&](db::transaction& tx) { return compose_email(tx, hooks_, email); });
         if (!text) {
             done.why = "the email is no longer needed";
             co_return done;
         }
-        l.to = text->to;
+        email.to = text->to;
         auto work = [server = *server_, text = *text] { return send(server, text); };
         done = co_await smtp_thread_.run(std::move(work));
     }
@@ -245,7 +247,8 @@ async::task<result> queue::deliver(queued_email& l)
         done.why = e.what();
     }
     catch (const std::exception& error) { // this email must not block the others
-        log::error("could not render email", {{"email_id", base::to_string(l.id)}, {"error", error.what()}});
+        log::error(
+            "could not render email", {{"email_id", base::to_string(email.id)}, {"error", error.what()}});
         done.outcome = outcome::later;
         done.cause = failure_cause::message;
         done.why = "the email could not be rendered";
@@ -253,24 +256,24 @@ async::task<result> queue::deliver(queued_email& l)
     co_return done;
 }
 
-async::task<void> queue::record_result(const queued_email& l, const result& done)
+async::task<void> queue::record_result(const queued_email& email, const result& done)
 {
     std::function<void()> then;
     const auto state = co_await transact_with_retry(db_, [&](db::transaction& tx) {
         then = nullptr;
         const auto rows =
             done.outcome == outcome::accepted
-                ? tx.exec(mark_sent, l.id)
-                : tx.exec(mark_failed, l.id, to_string(done.outcome), done.why, to_string(done.cause));
+                ? tx.exec(mark_sent, email.id)
+                : tx.exec(mark_failed, email.id, to_string(done.outcome), done.why, to_string(done.cause));
         // No row: this attempt's claim expired, and another attempt has finished the email.
         const auto out = db::get_first<email_state>(rows, "state");
         if (!out || out == email_state::waiting)
             return out;
-        tx.exec(clear_text, l.id);
+        tx.exec(clear_text, email.id);
         if (done.outcome == outcome::refused && done.cause == failure_cause::address)
-            tx.exec(insert_bounce, l.to);
+            tx.exec(insert_bounce, email.to);
         if (hooks_.on_finished)
-            then = hooks_.on_finished(tx, l,
+            then = hooks_.on_finished(tx, email,
                 out == email_state::sent          ? final_status::sent
                 : out == email_state::unconfirmed ? final_status::unconfirmed
                                                   : final_status::failed);
@@ -280,7 +283,7 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
         then();
     if (done.outcome != outcome::accepted)
         log::warning("could not send email to the SMTP server",
-            {{"email_id", base::to_string(l.id)}, {"kind", l.kind}, {"detail", done.why},
+            {{"email_id", base::to_string(email.id)}, {"kind", email.kind}, {"detail", done.why},
                 {"cause", std::string(to_string(done.cause))},
                 {"state", std::string(state ? base::name_of(*state) : "")}});
 }

@@ -85,31 +85,31 @@ result result_of_session(CURLcode rc, const session_trace& trace, bool has_begun
 
 } // namespace
 
-std::string_view to_string(outcome o)
+std::string_view to_string(outcome value)
 {
-    return base::name_of(o);
+    return base::name_of(value);
 }
 
-std::string_view to_string(failure_cause c)
+std::string_view to_string(failure_cause cause)
 {
-    return base::name_of(c);
+    return base::name_of(cause);
 }
 
 // After a crash during send() it is unknown whether the server has the email, as after outcome::unknown. A resent
 // email has the same Message-ID, so most mail programs show it only once.
-result send(const settings& s, const email_message& l)
+result send(const settings& options, const email_message& email)
 {
-    const auto server = parse_smtp_url(s.url.expose(), s.site_url);
-    auto header_lines = format_headers(l, s.from);
+    const auto server = parse_smtp_url(options.url.expose(), options.site_url);
+    auto header_lines = format_headers(email, options.from);
     init_curl_once();
     session_trace trace; // outlives the handle, whose cleanup sends QUIT
-    trace.private_words = {l.to.substr(0, l.to.find('@'))};
+    trace.private_words = {email.to.substr(0, email.to.find('@'))};
     const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(), &curl_easy_cleanup);
-    const std::string from = "<" + s.from + ">";
+    const std::string from = "<" + options.from + ">";
     if (!curl)
         throw std::bad_alloc();
-    const auto recipients = make_string_list({"<" + l.to + ">"});
-    const auto body = build_mime(curl.get(), l, s.site_url);
+    const auto recipients = make_string_list({"<" + email.to + ">"});
+    const auto body = build_mime(curl.get(), email, options.site_url);
     header_lines.push_back("Content-Type: " + body.type);
     const auto headers = make_string_list(header_lines);
     const auto set = [&](CURLoption what, auto value) {
@@ -128,14 +128,14 @@ result send(const settings& s, const email_message& l)
         set(CURLOPT_SSL_VERIFYPEER, 0L);
         set(CURLOPT_SSL_VERIFYHOST, 0L);
     }
-    if (!s.ca_file.empty())
-        set(CURLOPT_CAINFO, s.ca_file.c_str());
+    if (!options.ca_file.empty())
+        set(CURLOPT_CAINFO, options.ca_file.c_str());
     set(CURLOPT_MAIL_FROM, from.c_str());
     set(CURLOPT_MAIL_RCPT, recipients.get());
     set(CURLOPT_HTTPHEADER, headers.get());
     set(CURLOPT_MIMEPOST, body.parts.get());
-    set(CURLOPT_TIMEOUT_MS, static_cast<long>(s.deadline.count()));
-    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(s.deadline.count()));
+    set(CURLOPT_TIMEOUT_MS, static_cast<long>(options.deadline.count()));
+    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(options.deadline.count()));
     set(CURLOPT_NOSIGNAL, 1L); // timeouts by signal are unsafe in a threaded process
     set(CURLOPT_DEBUGFUNCTION, &record_trace);
     set(CURLOPT_DEBUGDATA, &trace);

@@ -19,7 +19,7 @@ namespace {
 class prometheus_counter final : public counter
 {
 public:
-    explicit prometheus_counter(prometheus::Counter& c) : counter_(c) {}
+    explicit prometheus_counter(prometheus::Counter& wrapped) : counter_(wrapped) {}
     void increment(double by) override { counter_.Increment(by); }
     double value() const override { return counter_.Value(); }
 
@@ -30,9 +30,9 @@ private:
 class prometheus_gauge final : public gauge
 {
 public:
-    explicit prometheus_gauge(prometheus::Gauge& g) : gauge_(g) {}
-    void set(double v) override { gauge_.Set(v); }
-    void add(double v) override { gauge_.Increment(v); }
+    explicit prometheus_gauge(prometheus::Gauge& wrapped) : gauge_(wrapped) {}
+    void set(double value) override { gauge_.Set(value); }
+    void add(double value) override { gauge_.Increment(value); }
     double value() const override { return gauge_.Value(); }
 
 private:
@@ -42,8 +42,8 @@ private:
 class prometheus_histogram final : public histogram
 {
 public:
-    explicit prometheus_histogram(prometheus::Histogram& h) : histogram_(h) {}
-    void observe(double v) override { histogram_.Observe(v); }
+    explicit prometheus_histogram(prometheus::Histogram& wrapped) : histogram_(wrapped) {}
+    void observe(double value) override { histogram_.Observe(value); }
 
 private:
     prometheus::Histogram& histogram_;
@@ -76,40 +76,40 @@ const std::vector<double>& seconds_buckets()
 
 } // namespace
 
-counter& get_counter(const std::string& name, const std::string& help, const labels& l)
+counter& get_counter(const std::string& name, const std::string& help, const labels& label_values)
 {
-    auto& s = global_state();
-    const std::lock_guard lock{s.lock};
-    auto& slot = s.counters[{name, l}];
+    auto& shared = global_state();
+    const std::lock_guard lock{shared.lock};
+    auto& slot = shared.counters[{name, label_values}];
     if (!slot)
         slot = std::make_unique<prometheus_counter>(
-            prometheus::BuildCounter().Name(name).Help(help).Register(s.registry).Add(l));
+            prometheus::BuildCounter().Name(name).Help(help).Register(shared.registry).Add(label_values));
     return *slot;
 }
 
-gauge& get_gauge(const std::string& name, const std::string& help, const labels& l)
+gauge& get_gauge(const std::string& name, const std::string& help, const labels& label_values)
 {
-    auto& s = global_state();
-    const std::lock_guard lock{s.lock};
-    auto& slot = s.gauges[{name, l}];
+    auto& shared = global_state();
+    const std::lock_guard lock{shared.lock};
+    auto& slot = shared.gauges[{name, label_values}];
     if (!slot)
         slot = std::make_unique<prometheus_gauge>(
-            prometheus::BuildGauge().Name(name).Help(help).Register(s.registry).Add(l));
+            prometheus::BuildGauge().Name(name).Help(help).Register(shared.registry).Add(label_values));
     return *slot;
 }
 
-histogram& get_histogram(
-    const std::string& name, const std::string& help, const labels& l, const std::vector<double>& buckets)
+histogram& get_histogram(const std::string& name, const std::string& help, const labels& label_values,
+    const std::vector<double>& buckets)
 {
-    auto& s = global_state();
-    const std::lock_guard lock{s.lock};
-    auto& slot = s.histograms[{name, l}];
+    auto& shared = global_state();
+    const std::lock_guard lock{shared.lock};
+    auto& slot = shared.histograms[{name, label_values}];
     if (!slot)
         slot = std::make_unique<prometheus_histogram>(prometheus::BuildHistogram()
                 .Name(name)
                 .Help(help)
-                .Register(s.registry)
-                .Add(l, buckets.empty() ? seconds_buckets() : buckets));
+                .Register(shared.registry)
+                .Add(label_values, buckets.empty() ? seconds_buckets() : buckets));
     return *slot;
 }
 

@@ -14,13 +14,13 @@ namespace coursegate::metrics {
 namespace {
 
 prometheus::MetricFamily make_metric_family(
-    std::string name, std::string help, prometheus::MetricType type, double v)
+    std::string name, std::string help, prometheus::MetricType type, double value)
 {
     prometheus::ClientMetric metric;
     if (type == prometheus::MetricType::Counter)
-        metric.counter.value = v;
+        metric.counter.value = value;
     else
-        metric.gauge.value = v;
+        metric.gauge.value = value;
     return {std::move(name), std::move(help), type, {metric}};
 }
 

@@ -35,14 +35,14 @@ inline claimed_batch read_claimed_batch(const pqxx::result& rows)
     std::vector<std::pair<std::int64_t, events::outgoing>> all;
     all.reserve(static_cast<std::size_t>(rows.size()));
     for (const auto& row : rows) {
-        events::outgoing m;
-        m.message_id = row[1].c_str(); // by position: this is the hot path
-        m.type = row[2].c_str();
-        m.routing_key = row[3].c_str();
-        m.correlation_id = row[4].c_str();
-        m.traceparent = row[5].c_str();
-        m.body = std::string(row[6].c_str(), row[6].size());
-        all.emplace_back(db::get<std::int64_t>(row, "id"), std::move(m));
+        events::outgoing message;
+        message.message_id = row[1].c_str(); // by position: this is the hot path
+        message.type = row[2].c_str();
+        message.routing_key = row[3].c_str();
+        message.correlation_id = row[4].c_str();
+        message.traceparent = row[5].c_str();
+        message.body = std::string(row[6].c_str(), row[6].size());
+        all.emplace_back(db::get<std::int64_t>(row, "id"), std::move(message));
     }
     std::sort(all.begin(), all.end(),
         [](const auto& a, const auto& b) { return a.first < b.first; }); // RETURNING has no order

@@ -33,9 +33,9 @@ constexpr db::statement purge{"inbox.purge", R"(
 
 } // namespace
 
-void add_envelope(db::transaction& tx, const events::envelope& e)
+void add_envelope(db::transaction& tx, const events::envelope& envelope)
 {
-    add_envelopes(tx, {e});
+    add_envelopes(tx, {envelope});
 }
 
 void add_envelopes(db::transaction& tx, const std::vector<events::envelope>& all)
@@ -44,13 +44,13 @@ void add_envelopes(db::transaction& tx, const std::vector<events::envelope>& all
         return;
     std::vector<base::uuid> ids;
     std::vector<std::string> types, keys, correlations, traces, bodies;
-    for (const auto& e : all) {
-        ids.push_back(e.id);
-        types.push_back(e.type);
-        keys.push_back(e.routing_key());
-        correlations.push_back(e.correlation_id);
-        traces.push_back(e.traceparent);
-        bodies.push_back(e.serialize());
+    for (const auto& envelope : all) {
+        ids.push_back(envelope.id);
+        types.push_back(envelope.type);
+        keys.push_back(envelope.routing_key());
+        correlations.push_back(envelope.correlation_id);
+        traces.push_back(envelope.traceparent);
+        bodies.push_back(envelope.serialize());
     }
     const auto relay = tx.attached<handoff_queue>();
     const auto claim = relay ? relay->try_reserve(all.size()) : std::nullopt;

@@ -89,8 +89,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
 {
     struct relay_worker
     {
-        relay_worker(async::executor ex, int n, const std::string& owner)
-            : number(n), name(fmt::format("{}/{}", owner, n)), called(std::move(ex))
+        relay_worker(async::executor ex, int worker_number, const std::string& owner)
+            : number(worker_number), name(fmt::format("{}/{}", owner, worker_number)), called(std::move(ex))
         {}
         int number;
         std::string name; // claimed_by
@@ -105,8 +105,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         bool after_handed = false; // the last batch came from the handoff queue, so the table is next
     };
 
-    impl(async::executor ex, db::pool& p, events::publisher& o, relay_settings s)
-        : pool(p), out(o), options(std::move(s)), background(ex)
+    impl(async::executor ex, db::pool& database, events::publisher& destination, relay_settings configured)
+        : pool(database), out(destination), options(std::move(configured)), background(ex)
     {
         if (options.claimed_by.empty())
             options.claimed_by = new_relay_name();
@@ -462,8 +462,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         metrics::get_gauge("coursegate_outbox_oldest_seconds", "Age of the oldest unsent event");
 };
 
-relay::relay(async::executor ex, db::pool& pool, events::publisher& out, relay_settings s)
-    : impl_(std::make_shared<impl>(std::move(ex), pool, out, std::move(s)))
+relay::relay(async::executor ex, db::pool& pool, events::publisher& out, relay_settings options)
+    : impl_(std::make_shared<impl>(std::move(ex), pool, out, std::move(options)))
 {
     impl_->connect();
 }

@@ -45,10 +45,10 @@ std::string drop_missing_glyphs(const char* text, PangoContext* context, const P
         pango_context_load_fontset(context, wanted, pango_context_get_language(context)));
     std::string out;
     for (const char* at = text; *at != 0; at = g_utf8_next_char(at)) {
-        const auto c = g_utf8_get_char(at);
-        const object_ptr<PangoFont> font(pango_fontset_get_font(fonts.get(), c));
-        const bool needs_no_glyph = g_unichar_isspace(c) || pango_is_zero_width(c);
-        if (needs_no_glyph || (font && pango_font_has_char(font.get(), c)))
+        const auto code_point = g_utf8_get_char(at);
+        const object_ptr<PangoFont> font(pango_fontset_get_font(fonts.get(), code_point));
+        const bool needs_no_glyph = g_unichar_isspace(code_point) || pango_is_zero_width(code_point);
+        if (needs_no_glyph || (font && pango_font_has_char(font.get(), code_point)))
             out.append(at, static_cast<std::size_t>(g_utf8_next_char(at) - at));
     }
     return out;
@@ -95,24 +95,24 @@ void swap_red_and_blue(unsigned char* pixels, std::size_t bytes)
     }
 }
 
-void clip_to(cairo_t* on, const box& b)
+void clip_to(cairo_t* on, const box& area)
 {
-    cairo_rectangle(on, b.x, b.y, b.width, b.height);
+    cairo_rectangle(on, area.x, area.y, area.width, area.height);
     cairo_clip(on);
 }
 
 using curve = std::array<point, 4>; // Bézier: start, two handles, end
 
 // Points lie on a grid of quarter points (0.09 mm): writing and compressing more digits is a tenth of a page's time.
-curve ellipse_quadrant(const ellipse& e, int quarter)
+curve ellipse_quadrant(const ellipse& shape, int quarter)
 {
-    constexpr double k = 0.5523; // four curves with handles of this length are a circle
+    constexpr double handle_ratio = 0.5523; // four curves with handles of this length are a circle
     cairo_matrix_t position;
-    cairo_matrix_init_translate(&position, e.centre.x, e.centre.y);
-    cairo_matrix_rotate(&position, e.degrees * std::numbers::pi / 180);
-    cairo_matrix_scale(&position, e.long_radius, e.short_radius);
+    cairo_matrix_init_translate(&position, shape.centre.x, shape.centre.y);
+    cairo_matrix_rotate(&position, shape.degrees * std::numbers::pi / 180);
+    cairo_matrix_scale(&position, shape.long_radius, shape.short_radius);
     cairo_matrix_rotate(&position, quarter * std::numbers::pi / 2);
-    curve out{{{1, 0}, {1, k}, {k, 1}, {0, 1}}};
+    curve out{{{1, 0}, {1, handle_ratio}, {handle_ratio, 1}, {0, 1}}};
     for (auto& p : out) {
         cairo_matrix_transform_point(&position, &p.x, &p.y);
         p = {std::round(p.x * 4) / 4, std::round(p.y * 4) / 4};
@@ -121,12 +121,12 @@ curve ellipse_quadrant(const ellipse& e, int quarter)
 }
 
 // True if the curve lies wholly beyond one edge of the box, by more than `margin`.
-bool is_outside(const curve& c, const box& b, double margin)
+bool is_outside(const curve& arc, const box& area, double margin)
 {
-    const auto [left, right] = std::minmax({c[0].x, c[1].x, c[2].x, c[3].x});
-    const auto [top, bottom] = std::minmax({c[0].y, c[1].y, c[2].y, c[3].y});
-    return right < b.x - margin || left > b.x + b.width + margin || bottom < b.y - margin ||
-           top > b.y + b.height + margin;
+    const auto [left, right] = std::minmax({arc[0].x, arc[1].x, arc[2].x, arc[3].x});
+    const auto [top, bottom] = std::minmax({arc[0].y, arc[1].y, arc[2].y, arc[3].y});
+    return right < area.x - margin || left > area.x + area.width + margin || bottom < area.y - margin ||
+           top > area.y + area.height + margin;
 }
 
 pattern_ptr image_pattern_scaled_to_box(const box& into, cairo_surface_t* image, cairo_filter_t filter)
@@ -220,10 +220,10 @@ double page::draw_text(const box& into, const std::string& text, const text_styl
     return height_of(layout);
 }
 
-void page::fill_box(const box& b, colour ink)
+void page::fill_box(const box& area, colour ink)
 {
     set_colour(d_->on.get(), ink);
-    cairo_rectangle(d_->on.get(), b.x, b.y, b.width, b.height);
+    cairo_rectangle(d_->on.get(), area.x, area.y, area.width, area.height);
     cairo_fill(d_->on.get());
 }
 
@@ -247,13 +247,13 @@ void page::draw_ellipses(const std::vector<ellipse>& all, const box& within, col
     cairo_set_tolerance(on, 1.5 * thickness);
     for (const auto& e : all)
         for (int quarter = 0; quarter < 4; ++quarter) {
-            const auto c = ellipse_quadrant(e, quarter);
+            const auto arc = ellipse_quadrant(e, quarter);
             if (quarter == 0 || !cairo_has_current_point(on))
-                cairo_move_to(on, c[0].x, c[0].y);
-            if (is_outside(c, within, thickness))
+                cairo_move_to(on, arc[0].x, arc[0].y);
+            if (is_outside(arc, within, thickness))
                 cairo_new_sub_path(on);
             else
-                cairo_curve_to(on, c[1].x, c[1].y, c[2].x, c[2].y, c[3].x, c[3].y);
+                cairo_curve_to(on, arc[1].x, arc[1].y, arc[2].x, arc[2].y, arc[3].x, arc[3].y);
         }
     set_colour(on, ink);
     cairo_set_line_width(on, thickness);
@@ -315,15 +315,15 @@ void page::draw_cover_image(const box& into, const std::vector<std::uint8_t>& rg
     cairo_restore(on);
 }
 
-void page::draw_gradient(const box& b, colour ink, double top, double bottom)
+void page::draw_gradient(const box& area, colour ink, double top, double bottom)
 {
-    const pattern_ptr ramp(cairo_pattern_create_linear(0, b.y, 0, b.y + b.height));
+    const pattern_ptr ramp(cairo_pattern_create_linear(0, area.y, 0, area.y + area.height));
     cairo_pattern_add_color_stop_rgba(
         ramp.get(), 0, colour_channel(ink, 16), colour_channel(ink, 8), colour_channel(ink, 0), top);
     cairo_pattern_add_color_stop_rgba(
         ramp.get(), 1, colour_channel(ink, 16), colour_channel(ink, 8), colour_channel(ink, 0), bottom);
     cairo_set_source(d_->on.get(), ramp.get());
-    cairo_rectangle(d_->on.get(), b.x, b.y, b.width, b.height);
+    cairo_rectangle(d_->on.get(), area.x, area.y, area.width, area.height);
     cairo_fill(d_->on.get());
 }
 

@@ -20,27 +20,29 @@ constexpr text_style footer_style{"DejaVu Sans 8.5", grey, 4};
 
 } // namespace
 
-std::string render(const sheet& s)
+std::string render(const sheet& content)
 {
-    page p(a4_short, a4_long, s.heading, s.language, s.made_at);
+    page canvas(a4_short, a4_long, content.heading, content.language, content.made_at);
     double y = sheet_margin;
-    const auto rule = [&] { p.draw_line({{sheet_margin, y}, {a4_short - sheet_margin, y}}, 0xcccccc, 0.7); };
-    y += p.draw_text({sheet_margin, y, content_width}, s.heading, heading_style) + 4;
-    y += p.draw_text({sheet_margin, y, content_width}, s.below_heading, muted_style) + 24;
-    for (const auto& [name, value] : s.rows) {
+    const auto rule = [&] {
+        canvas.draw_line({{sheet_margin, y}, {a4_short - sheet_margin, y}}, 0xcccccc, 0.7);
+    };
+    y += canvas.draw_text({sheet_margin, y, content_width}, content.heading, heading_style) + 4;
+    y += canvas.draw_text({sheet_margin, y, content_width}, content.below_heading, muted_style) + 24;
+    for (const auto& [name, value] : content.rows) {
         rule();
         y += 9;
-        const auto left = p.draw_text({sheet_margin, y, names_width}, name, muted_style);
-        const auto right = p.draw_text(
+        const auto left = canvas.draw_text({sheet_margin, y, names_width}, name, muted_style);
+        const auto right = canvas.draw_text(
             {sheet_margin + names_width + 12, y, content_width - names_width - 12}, value, body_style);
         y += std::max(left, right) + 9;
     }
     rule();
     y += 20;
-    y += p.draw_text({sheet_margin, y, content_width}, s.sum, total_style) + 4;
-    p.draw_text({sheet_margin, y, content_width}, s.below_sum, {"DejaVu Sans 10.5", 0, 2});
-    p.draw_text({sheet_margin, a4_long - sheet_margin - 44, content_width}, s.foot, footer_style);
-    return p.finish();
+    y += canvas.draw_text({sheet_margin, y, content_width}, content.sum, total_style) + 4;
+    canvas.draw_text({sheet_margin, y, content_width}, content.below_sum, {"DejaVu Sans 10.5", 0, 2});
+    canvas.draw_text({sheet_margin, a4_long - sheet_margin - 44, content_width}, content.foot, footer_style);
+    return canvas.finish();
 }
 
 } // namespace coursegate::pdf

@@ -110,9 +110,9 @@ std::span<const assumption> assumptions()
     return all_assumptions;
 }
 
-std::string_view to_string(verdict v)
+std::string_view to_string(verdict outcome)
 {
-    return base::name_of(v);
+    return base::name_of(outcome);
 }
 
 verdict summary::verdict_of(std::string_view id) const
@@ -121,20 +121,20 @@ verdict summary::verdict_of(std::string_view id) const
     return found == verdicts.end() ? verdict::not_tested : found->second;
 }
 
-int summary::count(verdict v) const
+int summary::count(verdict outcome) const
 {
     return static_cast<int>(
-        std::ranges::count_if(assumptions(), [&](const auto& a) { return verdict_of(a.id) == v; }));
+        std::ranges::count_if(assumptions(), [&](const auto& a) { return verdict_of(a.id) == outcome; }));
 }
 
 std::vector<assumption> summary::blockers() const
 {
     std::vector<assumption> out;
-    for (const auto& a : assumptions()) {
-        const bool is_about_tokens = a.id == "S6" || a.id == "S7" || a.id == "S8";
-        if (verdict_of(a.id) == verdict::fails &&
-            (a.is_required || (is_about_tokens && verdict_of("S1") == verdict::fails)))
-            out.push_back(a);
+    for (const auto& assumed : assumptions()) {
+        const bool is_about_tokens = assumed.id == "S6" || assumed.id == "S7" || assumed.id == "S8";
+        if (verdict_of(assumed.id) == verdict::fails &&
+            (assumed.is_required || (is_about_tokens && verdict_of("S1") == verdict::fails)))
+            out.push_back(assumed);
     }
     return out;
 }

@@ -10,8 +10,8 @@
 
 namespace coursegate::probe {
 
-boomstream_checks::boomstream_checks(session& s)
-    : s_(s), key_(s.given.api_key), client_(s.web, {.url = s.given.boomstream_url})
+boomstream_checks::boomstream_checks(session& current)
+    : s_(current), key_(current.given.api_key), client_(current.web, {.url = current.given.boomstream_url})
 {}
 
 async::task<void> boomstream_checks::run()

@@ -13,7 +13,7 @@ namespace coursegate::probe {
 class boomstream_checks
 {
 public:
-    explicit boomstream_checks(session& s);
+    explicit boomstream_checks(session& current);
 
     async::task<void> run();      // throws `interruption`
     async::task<void> clean_up(); // call it after run(), however that ended
@@ -33,23 +33,24 @@ private:
 
     // Buyers: buyer_checks.cpp
     buyer new_buyer(const std::string& subscription, std::size_t video) const;
-    async::task<std::optional<buyers>> list_buyer_entries(const buyer& b);
-    async::task<bool> add_buyer(std::string_view id, const buyer& b);
+    async::task<std::optional<buyers>> list_buyer_entries(const buyer& student);
+    async::task<bool> add_buyer(std::string_view id, const buyer& student);
     async::task<void> check_buyers();
-    async::task<void> check_devices(buyer b);
-    async::task<void> check_repeat_keeps_devices(buyer b);
-    async::task<void> check_idempotency(const buyer& b);
-    async::task<void> check_expiry(buyer b);
-    async::task<void> check_deletion(const buyer& b);
+    async::task<void> check_devices(buyer student);
+    async::task<void> check_repeat_keeps_devices(buyer student);
+    async::task<void> check_idempotency(const buyer& student);
+    async::task<void> check_expiry(buyer student);
+    async::task<void> check_deletion(const buyer& student);
     async::task<void> check_code_per_video();
     async::task<void> check_shared_code();
 
     // The player: playback_checks.cpp
-    async::task<base::result<http::client_response>> fetch_player_config(const buyer& b);
-    async::task<bool> expect_playback(std::string_view id, buyer b, bool should_play, std::string detail);
-    async::task<void> check_code_required(const buyer& b);
-    async::task<void> check_views(std::string instruction, buyer b);
-    async::task<std::optional<std::int64_t>> activations_left(const buyer& b);
+    async::task<base::result<http::client_response>> fetch_player_config(const buyer& student);
+    async::task<bool> expect_playback(
+        std::string_view id, buyer student, bool should_play, std::string detail);
+    async::task<void> check_code_required(const buyer& student);
+    async::task<void> check_views(std::string instruction, buyer student);
+    async::task<std::optional<std::int64_t>> activations_left(const buyer& student);
     async::task<void> check_site();
 
     session& s_;

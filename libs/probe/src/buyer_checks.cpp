@@ -36,23 +36,24 @@ boomstream_checks::buyer boomstream_checks::new_buyer(
 }
 
 // The list's entries with this buyer's code; nullopt if the list can't be read.
-async::task<std::optional<boomstream_checks::buyers>> boomstream_checks::list_buyer_entries(const buyer& b)
+async::task<std::optional<boomstream_checks::buyers>> boomstream_checks::list_buyer_entries(
+    const buyer& student)
 {
-    auto listed = co_await client_.list_buyers(key_, b.subscription);
+    auto listed = co_await client_.list_buyers(key_, student.subscription);
     if (!s_.succeeded("B4", listed))
         co_return std::nullopt;
-    std::erase_if(*listed, [&](const auto& entry) { return entry.hash != b.hash; });
+    std::erase_if(*listed, [&](const auto& entry) { return entry.hash != student.hash; });
     co_return std::move(*listed);
 }
 
 // Like boomstream-grant, this allows devices to a buyer who starts with none.
-async::task<bool> boomstream_checks::add_buyer(std::string_view id, const buyer& b)
+async::task<bool> boomstream_checks::add_buyer(std::string_view id, const buyer& student)
 {
-    const auto added = co_await client_.grant(b);
+    const auto added = co_await client_.grant(student);
     if (!s_.succeeded(id, added))
         co_return false;
     if (added->activations_left == 0) {
-        auto with_devices = b;
+        auto with_devices = student;
         with_devices.activations = 20;
         s_.succeeded("B13", co_await client_.extend(with_devices));
     }
@@ -61,30 +62,32 @@ async::task<bool> boomstream_checks::add_buyer(std::string_view id, const buyer&
 
 async::task<void> boomstream_checks::check_buyers()
 {
-    const auto b = new_buyer(a_, 0);
-    if (!co_await add_buyer("B3", b))
+    const auto student = new_buyer(a_, 0);
+    if (!co_await add_buyer("B3", student))
         co_return;
     s_.record_verdict("B3", verdict::holds);
     co_await check_lists(a_);
-    co_await check_code_required(b);
-    co_await check_idempotency(b);
-    co_await check_devices(b);
-    co_await check_expiry(b);
-    co_await check_deletion(b);
+    co_await check_code_required(student);
+    co_await check_idempotency(student);
+    co_await check_devices(student);
+    co_await check_expiry(student);
+    co_await check_deletion(student);
     co_await check_code_per_video();
     co_await check_shared_code();
 }
 
-async::task<void> boomstream_checks::check_idempotency(const buyer& b)
+async::task<void> boomstream_checks::check_idempotency(const buyer& student)
 {
     const auto before = co_await client_.list_buyers(key_, a_);
-    const bool is_listed = s_.succeeded("B4", before) &&
-                           s_.record_expectation("B4", !before->empty() && before->front().email == b.email,
-                               "A new buyer is missing from the list.");
+    const bool is_listed =
+        s_.succeeded("B4", before) &&
+        s_.record_expectation("B4", !before->empty() && before->front().email == student.email,
+            "A new buyer is missing from the list.");
     if (is_listed)
-        s_.record_expectation("B3", before->front().hash == b.hash && has_expiry(before->front(), b.ends_at),
+        s_.record_expectation("B3",
+            before->front().hash == student.hash && has_expiry(before->front(), student.ends_at),
             "The buyer is listed with a different code or expiry date.");
-    if (!co_await add_buyer("B6", b) || !is_listed)
+    if (!co_await add_buyer("B6", student) || !is_listed)
         co_return;
     const auto after = co_await client_.list_buyers(key_, a_);
     if (s_.succeeded("B4", after))
@@ -92,41 +95,41 @@ async::task<void> boomstream_checks::check_idempotency(const buyer& b)
             "B6", after->size() == before->size(), "The repeated call changed the number of buyers.");
 }
 
-async::task<void> boomstream_checks::check_devices(buyer b)
+async::task<void> boomstream_checks::check_devices(buyer student)
 {
-    co_await check_repeat_keeps_devices(b);
-    s_.succeeded("B13", co_await client_.fetch_activations(b));
-    b.activations = visitors_devices;
-    if (!s_.succeeded("B13", co_await client_.extend(b)))
+    co_await check_repeat_keeps_devices(student);
+    s_.succeeded("B13", co_await client_.fetch_activations(student));
+    student.activations = visitors_devices;
+    if (!s_.succeeded("B13", co_await client_.extend(student)))
         co_return;
-    if (const auto entries = co_await list_buyer_entries(b); entries && !entries->empty())
-        s_.record_expectation("B13", entries->front().activations_left == b.activations,
+    if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
+        s_.record_expectation("B13", entries->front().activations_left == student.activations,
             "The Recovery field differs from the value sent.");
 }
 
-async::task<void> boomstream_checks::check_expiry(buyer b)
+async::task<void> boomstream_checks::check_expiry(buyer student)
 {
     for (const bool is_open : {false, true}) {
-        b.ends_at = is_open ? boomstream::no_expiry_date() : base::now() - std::chrono::days(3);
-        if (!s_.succeeded("B6", co_await client_.extend(b)))
+        student.ends_at = is_open ? boomstream::no_expiry_date() : base::now() - std::chrono::days(3);
+        if (!s_.succeeded("B6", co_await client_.extend(student)))
             co_return;
-        if (const auto entries = co_await list_buyer_entries(b); entries && !entries->empty())
-            s_.record_expectation("B6", has_expiry(entries->front(), b.ends_at),
+        if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
+            s_.record_expectation("B6", has_expiry(entries->front(), student.ends_at),
                 "The listed expiry date differs from the one sent.");
-        co_await expect_playback("B6", b, is_open,
+        co_await expect_playback("B6", student, is_open,
             is_open ? "The video stays locked after access was extended."
                     : "The video plays after access has expired.");
     }
 }
 
-async::task<void> boomstream_checks::check_deletion(const buyer& b)
+async::task<void> boomstream_checks::check_deletion(const buyer& student)
 {
-    if (!s_.succeeded("B7", co_await client_.revoke(key_, b.subscription, b.hash)))
+    if (!s_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash)))
         co_return;
-    if (const auto entries = co_await list_buyer_entries(b); entries && !entries->empty())
+    if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
         s_.record_verdict("B7", verdict::fails, "A deleted buyer is still listed.");
-    co_await expect_playback("B7", b, false, "The code of a deleted buyer still works.");
-    s_.succeeded("B7", co_await client_.revoke(key_, b.subscription, b.hash));
+    co_await expect_playback("B7", student, false, "The code of a deleted buyer still works.");
+    s_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash));
 }
 
 async::task<void> boomstream_checks::check_code_per_video()
@@ -165,18 +168,18 @@ async::task<void> boomstream_checks::check_shared_code()
 }
 
 // A stalled player repeats addbuyer. If that refilled the devices, one code could be shared without limit.
-async::task<void> boomstream_checks::check_repeat_keeps_devices(buyer b)
+async::task<void> boomstream_checks::check_repeat_keeps_devices(buyer student)
 {
     constexpr int few_devices = 3;
-    auto lowered = b;
+    auto lowered = student;
     lowered.activations = few_devices;
     co_await client_.extend(lowered);
-    if (co_await activations_left(b) != few_devices)
+    if (co_await activations_left(student) != few_devices)
         co_return; // B4 or B13 says why
-    b.activations.reset();
-    if (s_.succeeded("B16", co_await client_.grant(b)))
-        s_.record_expectation(
-            "B16", co_await activations_left(b) <= few_devices, "Recovery rose after the repeated call.");
+    student.activations.reset();
+    if (s_.succeeded("B16", co_await client_.grant(student)))
+        s_.record_expectation("B16", co_await activations_left(student) <= few_devices,
+            "Recovery rose after the repeated call.");
 }
 
 } // namespace coursegate::probe

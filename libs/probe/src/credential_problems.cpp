@@ -4,14 +4,14 @@
 
 namespace coursegate::probe {
 
-std::string_view to_string(credential_problem f)
+std::string_view to_string(credential_problem problem)
 {
-    return base::name_of(f);
+    return base::name_of(problem);
 }
 
-problem_severity severity_of(credential_problem f)
+problem_severity severity_of(credential_problem problem)
 {
-    switch (f) {
+    switch (problem) {
     case credential_problem::stepik_unavailable:
     case credential_problem::stepik_busy:
     case credential_problem::grade_book_refused:
@@ -36,8 +36,8 @@ problem_severity severity_of(credential_problem f)
 
 bool may_be_saved(const std::vector<credential_problem>& problems, bool sure)
 {
-    return std::all_of(problems.begin(), problems.end(), [&](credential_problem f) {
-        const auto weight = severity_of(f);
+    return std::all_of(problems.begin(), problems.end(), [&](credential_problem problem) {
+        const auto weight = severity_of(problem);
         return weight == problem_severity::warning || (weight == problem_severity::unverified && sure);
     });
 }

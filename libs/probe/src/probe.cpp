@@ -8,23 +8,23 @@
 namespace coursegate::probe {
 namespace {
 
-async::task<void> run_until_interrupted(session& s, char service, async::task<void> checks)
+async::task<void> run_until_interrupted(session& current, char service, async::task<void> checks)
 {
     try {
-        s.stop_if_cancelled();
+        current.stop_if_cancelled();
         co_await std::move(checks);
     }
     catch (const interruption& why) {
-        s.record_interruption(service, why);
+        current.record_interruption(service, why);
     }
 }
 
 } // namespace
 
-async::task<result> run(settings s)
+async::task<result> run(settings options)
 {
     const auto ex = co_await async::this_executor();
-    session current{ex, std::move(s)};
+    session current{ex, std::move(options)};
     if (!current.given.ask)
         current.skip_assumptions({"S2", "S6", "S7", "S8", "S13", "B9"},
             "Requires a manual test: run coursegate-ctl probe --person.");

@@ -12,8 +12,8 @@
 
 namespace coursegate::probe {
 
-session::session(async::executor ex, settings s)
-    : given(std::move(s)), web(std::move(ex), with_call_recording(given.web))
+session::session(async::executor ex, settings options)
+    : given(std::move(options)), web(std::move(ex), with_call_recording(given.web))
 {
     for (const auto& value :
         {given.client_id, given.client_secret.expose(), given.api_key.expose(), given.subscription,
@@ -23,19 +23,19 @@ session::session(async::executor ex, settings s)
         redactor_.mark_private(video);
 }
 
-http::client_settings session::with_call_recording(http::client_settings s)
+http::client_settings session::with_call_recording(http::client_settings options)
 {
-    s.circuit_after = std::numeric_limits<int>::max(); // an open circuit would prevent the clean-up
-    s.on_finished = [this](const http::finished_call& call) {
+    options.circuit_after = std::numeric_limits<int>::max(); // an open circuit would prevent the clean-up
+    options.on_finished = [this](const http::finished_call& call) {
         calls_.push_back(redactor_.describe_redacted(call));
         calls_.back()["call"] = calls_.size();
     };
-    return s;
+    return options;
 }
 
-void session::record_verdict(std::string_view id, verdict v, std::string detail, source from)
+void session::record_verdict(std::string_view id, verdict outcome, std::string detail, source from)
 {
-    observations_.push_back({id, v, std::move(detail), from});
+    observations_.push_back({id, outcome, std::move(detail), from});
 }
 
 void session::skip_assumptions(std::initializer_list<std::string_view> ids, const std::string& detail)
@@ -151,11 +151,11 @@ session::observation session::conclusion(std::string_view id) const
     const bool has_person = std::ranges::any_of(
         observations_, [&](const auto& o) { return o.id == id && o.from == source::person; });
     observation out{id};
-    for (const auto& o : observations_) {
-        if (o.id != id || (has_person && o.from == source::player_config))
+    for (const auto& observed : observations_) {
+        if (observed.id != id || (has_person && observed.from == source::player_config))
             continue;
-        if (o.found > out.found || (o.found == out.found && out.detail.empty()))
-            out = o;
+        if (observed.found > out.found || (observed.found == out.found && out.detail.empty()))
+            out = observed;
     }
     if (out.found == verdict::not_tested && out.detail.empty())
         out.detail = "Depends on another check that failed.";
@@ -167,12 +167,12 @@ result session::finish() const
     result out;
     nlohmann::json report;
     report["about"] = {{"program", "Coursegate"}, {"version", COURSEGATE_VERSION}};
-    for (const auto& a : assumptions()) {
-        const auto o = conclusion(a.id);
-        out.summary.verdicts.emplace(a.id, o.found);
-        out.details.emplace(a.id, o.detail);
-        report["assumptions"].push_back(
-            {{"id", a.id}, {"claim", a.claim}, {"verdict", to_string(o.found)}, {"detail", o.detail}});
+    for (const auto& assumed : assumptions()) {
+        const auto observed = conclusion(assumed.id);
+        out.summary.verdicts.emplace(assumed.id, observed.found);
+        out.details.emplace(assumed.id, observed.detail);
+        report["assumptions"].push_back({{"id", assumed.id}, {"claim", assumed.claim},
+            {"verdict", to_string(observed.found)}, {"detail", observed.detail}});
     }
     report["calls"] = calls_;
     out.report = report.dump(1) + "\n";

@@ -28,13 +28,14 @@ enum class source
 class session
 {
 public:
-    session(async::executor ex, settings s);
+    session(async::executor ex, settings options);
     session(const session&) = delete; // `web` calls back into this object
 
     const settings given;
     http::client web;
 
-    void record_verdict(std::string_view id, verdict v, std::string detail = {}, source from = source::api);
+    void record_verdict(
+        std::string_view id, verdict outcome, std::string detail = {}, source from = source::api);
     void skip_assumptions(std::initializer_list<std::string_view> ids, const std::string& detail);
     // Notes that the assumption holds, or that it fails with `detail`. Returns `condition`.
     bool record_expectation(
@@ -43,12 +44,12 @@ public:
     // Returns whether the call just made has a value. If the service refused it, or its response can't be parsed, the
     // assumption fails. An outage says nothing about the assumption, and throws `interruption`, as cancellation does.
     template <class Result>
-    bool succeeded(std::string_view id, const Result& r)
+    bool succeeded(std::string_view id, const Result& response)
     {
-        if (!r.has_value())
+        if (!response.has_value())
             record_failed_call(id);
         stop_if_cancelled();
-        return r.has_value();
+        return response.has_value();
     }
 
     // Whether a required assumption of a service ('S' or 'B') has failed. The key check may then rightly fail, too.
@@ -82,7 +83,7 @@ private:
         source from = source::api;
     };
 
-    http::client_settings with_call_recording(http::client_settings s);
+    http::client_settings with_call_recording(http::client_settings options);
     void record_failed_call(std::string_view id);
     observation conclusion(std::string_view id) const;
 

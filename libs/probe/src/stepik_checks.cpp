@@ -46,15 +46,16 @@ async::task<base::result<budget::permit>> local_budget::acquire(budget::priority
     co_return budget::permit();
 }
 
-async::task<void> local_budget::pause(std::chrono::milliseconds d)
+async::task<void> local_budget::pause(std::chrono::milliseconds duration)
 {
-    next_call_ = std::chrono::steady_clock::now() + d;
+    next_call_ = std::chrono::steady_clock::now() + duration;
     co_return;
 }
 
-stepik_checks::stepik_checks(async::executor ex, session& s)
-    : s_(s), budget_(s), client_(std::move(ex), s.web, budget_, {.url = s.given.stepik_url}),
-      app_{s.given.course_id, s.given.client_id, s.given.client_secret}
+stepik_checks::stepik_checks(async::executor ex, session& current)
+    : s_(current), budget_(current),
+      client_(std::move(ex), current.web, budget_, {.url = current.given.stepik_url}),
+      app_{current.given.course_id, current.given.client_id, current.given.client_secret}
 {}
 
 async::task<void> stepik_checks::run()

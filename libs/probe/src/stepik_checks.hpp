@@ -14,10 +14,10 @@ namespace coursegate::probe {
 class local_budget final : public budget::rate_limiter
 {
 public:
-    explicit local_budget(const session& s) : session_(s) {}
+    explicit local_budget(const session& current) : session_(current) {}
 
     async::task<base::result<budget::permit>> acquire(budget::priority_index) override;
-    async::task<void> pause(std::chrono::milliseconds d) override;
+    async::task<void> pause(std::chrono::milliseconds duration) override;
 
 private:
     const session& session_;
@@ -27,7 +27,7 @@ private:
 class stepik_checks
 {
 public:
-    stepik_checks(async::executor ex, session& s);
+    stepik_checks(async::executor ex, session& current);
 
     async::task<void> run(); // throws `interruption`
 

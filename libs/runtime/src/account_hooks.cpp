@@ -22,9 +22,10 @@ struct account_follower
     account_hooks hooks;
     base::time_point since = base::now() - std::chrono::days(30);
 
-    async::task<events::verdict> on_account_linked(const events::account_linked& e) const
+    async::task<events::verdict> on_account_linked(const events::account_linked& event) const
     {
-        co_await db.transact([&](db::transaction& tx) { apply_hooks(tx, hooks, e.user_id, e.merged_into); });
+        co_await db.transact(
+            [&](db::transaction& tx) { apply_hooks(tx, hooks, event.user_id, event.merged_into); });
         co_return events::verdict::ack();
     }
 

@@ -30,13 +30,14 @@ void print_help(const std::string& service, const std::string& about, const envi
     std::size_t widest = 0;
     for (const auto& s : env.declared_settings())
         widest = std::max(widest, s.name.size());
-    for (const auto& s : env.declared_settings()) {
+    for (const auto& setting : env.declared_settings()) {
         std::string note;
-        if (s.default_value == "required")
+        if (setting.default_value == "required")
             note = " (required)";
-        else if (!s.default_value.empty())
-            note = " (default: " + s.default_value + ")";
-        fmt::print("  {:<{}}  {}{}{}\n", s.name, widest, s.description, note, s.is_secret ? " [secret]" : "");
+        else if (!setting.default_value.empty())
+            note = " (default: " + setting.default_value + ")";
+        fmt::print("  {:<{}}  {}{}{}\n", setting.name, widest, setting.description, note,
+            setting.is_secret ? " [secret]" : "");
     }
     fmt::print("\nFor each [secret] NAME, you can set NAME_FILE instead to read the value from a file.\n");
 }

@@ -32,16 +32,17 @@ using std::chrono::steady_clock;
 
 namespace {
 
-std::int64_t whole_ms(steady_clock::duration d)
+std::int64_t whole_ms(steady_clock::duration duration)
 {
-    return std::chrono::duration_cast<milliseconds>(d).count();
+    return std::chrono::duration_cast<milliseconds>(duration).count();
 }
 
 // One timer of daemon::run_periodically.
 struct timer
 {
-    timer(const async::executor& ex, milliseconds i, std::string n, std::function<async::task<void>()> t)
-        : interval(i), name(std::move(n)), tick(std::move(t)), wake(ex)
+    timer(const async::executor& ex, milliseconds period, std::string timer_name,
+        std::function<async::task<void>()> action)
+        : interval(period), name(std::move(timer_name)), tick(std::move(action)), wake(ex)
     {}
 
     milliseconds interval;
@@ -69,20 +70,20 @@ struct timed_task
     std::exception_ptr failure;
 };
 
-milliseconds jittered(milliseconds d)
+milliseconds jittered(milliseconds duration)
 {
     thread_local std::minstd_rand random{std::random_device{}()};
-    const auto tenth = d.count() / 10;
+    const auto tenth = duration.count() / 10;
     std::uniform_int_distribution<std::int64_t> spread{-tenth, tenth};
-    return d + milliseconds{spread(random)};
+    return duration + milliseconds{spread(random)};
 }
 
 } // namespace
 
 struct daemon::impl
 {
-    explicit impl(settings s)
-        : configuration(std::move(s)), loop(1), ex(loop.get_executor()), work(loop.get_executor()),
+    explicit impl(settings options)
+        : configuration(std::move(options)), loop(1), ex(loop.get_executor()), work(loop.get_executor()),
           signals(loop), background(ex), timers_running(ex), watching(ex), stop_wanted(ex)
     {}
 
@@ -195,17 +196,17 @@ struct daemon::impl
     // Start
 
     // An exit would leave the waiting to the supervisor, and Kubernetes backs off for up to five minutes.
-    async::task<void> start_when_possible(async::component& c)
+    async::task<void> start_when_possible(async::component& component)
     {
         constexpr int attempts_per_reminder = 30;
         for (int attempt = 0; !stopping; ++attempt) {
             try {
-                co_await c.start();
+                co_await component.start();
                 waiting_for.clear();
                 co_return;
             }
             catch (const base::dependency_down& e) {
-                const auto reason = fmt::format("waiting for {}: {}", c.name(), e.what());
+                const auto reason = fmt::format("waiting for {}: {}", component.name(), e.what());
                 if (reason != waiting_for || attempt % attempts_per_reminder == 0)
                     log::warning("not ready yet", {{"reason", reason}});
                 waiting_for = reason;
@@ -218,65 +219,67 @@ struct daemon::impl
     {
         co_await admin->start();
         log::info("admin port listening", {{"host", configuration.admin_host}, {"port", admin->port()}});
-        for (async::component& c : all) {
+        for (async::component& component : all) {
             if (stopping)
                 co_return;
-            started_components.push_back(&c);
+            started_components.push_back(&component);
             const auto began = steady_clock::now();
             try {
-                co_await start_when_possible(c);
+                co_await start_when_possible(component);
             }
             catch (const base::bad_configuration&) {
                 throw;
             }
             catch (const std::exception& error) {
-                throw std::runtime_error(fmt::format("{} failed to start: {}", c.name(), error.what()));
+                throw std::runtime_error(
+                    fmt::format("{} failed to start: {}", component.name(), error.what()));
             }
-            log::debug("started", {{"component", c.name()}, {"ms", whole_ms(steady_clock::now() - began)}});
+            log::debug(
+                "started", {{"component", component.name()}, {"ms", whole_ms(steady_clock::now() - began)}});
         }
         started = true;
         for (const auto& t : timers)
             start_timer(*t);
     }
 
-    void start_timer(timer& t)
+    void start_timer(timer& periodic)
     {
-        t.last_good = steady_clock::now(); // the limit counts from the start until the first good tick
-        timers_running.spawn("timer " + t.name, [this, &t] { return run_timer(t); });
+        periodic.last_good = steady_clock::now(); // the limit counts from the start until the first good tick
+        timers_running.spawn("timer " + periodic.name, [this, &periodic] { return run_timer(periodic); });
     }
 
-    async::task<void> run_timer(timer& t)
+    async::task<void> run_timer(timer& periodic)
     {
-        auto& seconds =
-            metrics::get_histogram("coursegate_tick_seconds", "Duration of timer ticks", {{"timer", t.name}});
-        auto& good = metrics::get_counter(
-            "coursegate_ticks_total", "Number of timer ticks", {{"timer", t.name}, {"outcome", "good"}});
-        auto& failed = metrics::get_counter(
-            "coursegate_ticks_total", "Number of timer ticks", {{"timer", t.name}, {"outcome", "failed"}});
+        auto& seconds = metrics::get_histogram(
+            "coursegate_tick_seconds", "Duration of timer ticks", {{"timer", periodic.name}});
+        auto& good = metrics::get_counter("coursegate_ticks_total", "Number of timer ticks",
+            {{"timer", periodic.name}, {"outcome", "good"}});
+        auto& failed = metrics::get_counter("coursegate_ticks_total", "Number of timer ticks",
+            {{"timer", periodic.name}, {"outcome", "failed"}});
         while (!stopping) {
             const auto began = steady_clock::now();
             try {
                 const metrics::stopwatch measured{seconds};
-                co_await t.tick();
-                t.last_good = steady_clock::now();
-                t.last_error.clear();
+                co_await periodic.tick();
+                periodic.last_good = steady_clock::now();
+                periodic.last_error.clear();
                 good.increment();
             }
             catch (const std::exception& error) {
                 if (stopping && async::is_cancellation(error))
                     co_return;
-                t.last_error = error.what();
+                periodic.last_error = error.what();
                 failed.increment();
                 const bool ours_is_down = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
                 log::write(ours_is_down ? log::level::warning : log::level::error, "timer tick failed",
-                    {{"timer", t.name}, {"error", t.last_error}});
+                    {{"timer", periodic.name}, {"error", periodic.last_error}});
             }
             // The interval counts from start to start; a tick that took longer than its interval still leaves
             // a gap.
             const auto took = std::chrono::duration_cast<milliseconds>(steady_clock::now() - began);
-            const auto gap =
-                std::max(jittered(t.interval) - took, std::max(t.interval / 10, milliseconds{1}));
-            co_await t.wake.wait_for(gap);
+            const auto gap = std::max(
+                jittered(periodic.interval) - took, std::max(periodic.interval / 10, milliseconds{1}));
+            co_await periodic.wake.wait_for(gap);
         }
     }
 
@@ -289,12 +292,13 @@ struct daemon::impl
             out.emplace_back("stopping");
         else if (!started)
             out.push_back(waiting_for.empty() ? "starting" : waiting_for);
-        const auto check = [&](std::string_view name, const async::health& h) {
-            if (h.ok)
+        const auto check = [&](std::string_view name, const async::health& health) {
+            if (health.ok)
                 return;
-            std::string line = fmt::format("{}: {}", name, h.detail.empty() ? "unhealthy" : h.detail);
-            if (h.last_work)
-                line += fmt::format(" (last activity {})", base::to_iso8601(*h.last_work));
+            std::string line =
+                fmt::format("{}: {}", name, health.detail.empty() ? "unhealthy" : health.detail);
+            if (health.last_work)
+                line += fmt::format(" (last activity {})", base::to_iso8601(*health.last_work));
             out.push_back(std::move(line));
         };
         for (const auto* const c : started_components)
@@ -310,15 +314,15 @@ struct daemon::impl
         if (!started)
             return out;
         const auto now = steady_clock::now();
-        for (const auto& t : timers) {
-            const auto age = now - t->last_good;
-            const auto limit = 3 * t->interval + configuration.tick_grace;
+        for (const auto& periodic : timers) {
+            const auto age = now - periodic->last_good;
+            const auto limit = 3 * periodic->interval + configuration.tick_grace;
             if (age <= limit)
                 continue;
-            auto line = fmt::format("timer {}: last successful tick {} s ago, the limit is {} s", t->name,
-                whole_ms(age) / 1000, limit.count() / 1000);
-            if (!t->last_error.empty())
-                line += "; last error: " + t->last_error;
+            auto line = fmt::format("timer {}: last successful tick {} s ago, the limit is {} s",
+                periodic->name, whole_ms(age) / 1000, limit.count() / 1000);
+            if (!periodic->last_error.empty())
+                line += "; last error: " + periodic->last_error;
             out.push_back(std::move(line));
         }
         return out;
@@ -426,11 +430,13 @@ struct daemon::impl
             co_await ticks->over.wait_for(limit / 3);
         if (!ticks->ended)
             co_await run_with_timeout(limit, "timers", timers_running.close(true));
-        for (auto c = started_components.rbegin(); c != started_components.rend(); ++c) {
+        for (auto component = started_components.rbegin(); component != started_components.rend();
+            ++component)
+        {
             const auto stop_began = steady_clock::now();
-            co_await run_with_timeout(limit, std::string((*c)->name()), (*c)->stop());
-            log::debug(
-                "stopped", {{"component", (*c)->name()}, {"ms", whole_ms(steady_clock::now() - stop_began)}});
+            co_await run_with_timeout(limit, std::string((*component)->name()), (*component)->stop());
+            log::debug("stopped",
+                {{"component", (*component)->name()}, {"ms", whole_ms(steady_clock::now() - stop_began)}});
         }
         co_await run_with_timeout(limit, "watch", watching.close());
         if (admin)
@@ -461,7 +467,7 @@ struct daemon::impl
     }
 };
 
-daemon::daemon(settings s) : impl_(std::make_unique<impl>(std::move(s)))
+daemon::daemon(settings options) : impl_(std::make_unique<impl>(std::move(options)))
 {
     prepare_process();
     http::set_default_proxies(impl_->configuration.proxies);
@@ -557,7 +563,7 @@ int daemon::run()
 
 void daemon::request_stop()
 {
-    asio::post(impl_->ex, [i = impl_.get()] { i->begin_stop(); });
+    asio::post(impl_->ex, [state = impl_.get()] { state->begin_stop(); });
 }
 
 async::task_group& daemon::background()

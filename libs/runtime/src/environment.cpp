@@ -71,12 +71,12 @@ struct environment::impl
         return found->second;
     }
 
-    void declare_setting(setting_info d)
+    void declare_setting(setting_info setting)
     {
         const bool known = std::any_of(declared_settings.begin(), declared_settings.end(),
-            [&](const auto& a) { return a.name == d.name; });
+            [&](const auto& a) { return a.name == setting.name; });
         if (!known)
-            declared_settings.push_back(std::move(d));
+            declared_settings.push_back(std::move(setting));
     }
 
     void add_error(std::string sentence)
@@ -117,9 +117,10 @@ environment::environment() : environment(process_environment())
     disable_core_dumps();
 }
 
-environment::environment(std::vector<std::pair<std::string, std::string>> v) : impl_(std::make_unique<impl>())
+environment::environment(std::vector<std::pair<std::string, std::string>> variables)
+    : impl_(std::make_unique<impl>())
 {
-    for (auto& [name, value] : v)
+    for (auto& [name, value] : variables)
         impl_->values.insert_or_assign(std::move(name), std::move(value));
 }
 

@@ -22,10 +22,10 @@ namespace coursegate::runtime {
 
 namespace {
 
-slice_settings with_search_path(slice_settings s)
+slice_settings with_search_path(slice_settings options)
 {
-    s.database.search_path = slices::find(s.service).search_path();
-    return s;
+    options.database.search_path = slices::find(options.service).search_path();
+    return options;
 }
 
 outbox::relay_settings relay_settings_for(const std::string& instance)
@@ -116,8 +116,8 @@ private:
 
 struct slice_daemon::parts
 {
-    parts(const async::executor& ex, slice_settings s)
-        : configuration(with_search_path(std::move(s))), keys(configuration.secret_key),
+    parts(const async::executor& ex, slice_settings options)
+        : configuration(with_search_path(std::move(options))), keys(configuration.secret_key),
           topology(slices::topology_of(slices::find(configuration.service))),
           database(ex, configuration.database), migration(ex, configuration.database),
           lookup(database, configuration.service, keys), publisher(ex, configuration.broker, topology),
@@ -170,8 +170,8 @@ slice_daemon::slice_daemon(int argc, char** argv, const std::string& service, co
       }())
 {}
 
-slice_daemon::slice_daemon(slice_settings s)
-    : daemon(s), parts_(std::make_unique<parts>(executor(), std::move(s)))
+slice_daemon::slice_daemon(slice_settings options)
+    : daemon(options), parts_(std::make_unique<parts>(executor(), std::move(options)))
 {}
 
 slice_daemon::~slice_daemon() = default;
@@ -210,27 +210,29 @@ void slice_daemon::run_when(
 
 int slice_daemon::run(const components& work, const components& listeners)
 {
-    auto& p = *parts_;
-    components all{p.migration, p.database, p.lookup, p.publisher, p.relay};
+    auto& owned = *parts_;
+    components all{owned.migration, owned.database, owned.lookup, owned.publisher, owned.relay};
     all.insert(all.end(), work.begin(), work.end());
     // accounts.v_handled_messages shows monitor that no message was lost, and shows the person who redrove a dead
     // letter that it was handled. The queue's name stands for all its handlers. After a crash following this record,
     // the message is redelivered and is already done.
-    const auto note = [&p](std::string queue, std::string message_id) -> async::task<void> {
+    const auto note = [&owned](std::string queue, std::string message_id) -> async::task<void> {
         handled_message one{std::move(queue), std::move(message_id)};
-        co_await p.handled_batcher.add(std::move(one));
+        co_await owned.handled_batcher.add(std::move(one));
     };
-    if (!p.subscriptions.queues().empty())
-        all.push_back(p.consumer.emplace(executor(), p.configuration.broker, p.topology, p.subscriptions,
-            p.publisher, note, slices::validate_sender));
+    if (!owned.subscriptions.queues().empty())
+        all.push_back(owned.consumer.emplace(executor(), owned.configuration.broker, owned.topology,
+            owned.subscriptions, owned.publisher, note, slices::validate_sender));
     all.insert(all.end(), listeners.begin(), listeners.end());
-    if (p.keys.has_older_keys())
-        run_periodically(reencrypt_interval, "re-encrypt", [&p] {
-            return slices::reencrypt_columns(p.database, slices::find(p.configuration.service), p.keys);
+    if (owned.keys.has_older_keys())
+        run_periodically(reencrypt_interval, "re-encrypt", [&owned] {
+            return slices::reencrypt_columns(
+                owned.database, slices::find(owned.configuration.service), owned.keys);
         });
     start_in_order(all);
-    background().spawn("heartbeat", [&p] {
-        return send_heartbeats(p.database, p.configuration.service, p.consumer ? &*p.consumer : nullptr);
+    background().spawn("heartbeat", [&owned] {
+        return send_heartbeats(
+            owned.database, owned.configuration.service, owned.consumer ? &*owned.consumer : nullptr);
     });
     return daemon::run();
 }

@@ -69,10 +69,10 @@ private:
     bool read_more()
     {
         char buffer[1024];
-        const auto n = ::read(from_, buffer, sizeof buffer);
-        if (n > 0)
-            output_.append(buffer, static_cast<std::size_t>(n));
-        return n > 0;
+        const auto bytes_read = ::read(from_, buffer, sizeof buffer);
+        if (bytes_read > 0)
+            output_.append(buffer, static_cast<std::size_t>(bytes_read));
+        return bytes_read > 0;
     }
 
     pid_t pid_ = -1;

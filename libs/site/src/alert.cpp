@@ -12,22 +12,22 @@ nlohmann::json alerts_json(std::vector<alert> alerts)
     std::ranges::stable_partition(alerts, &alert::is_critical);
     auto out = nlohmann::json::array();
     bool has_main_button = false;
-    for (auto& a : alerts) {
-        std::erase(a.facts, "");
-        std::erase(a.details, "");
+    for (auto& entry : alerts) {
+        std::erase(entry.facts, "");
+        std::erase(entry.details, "");
         auto links = nlohmann::json::array(), fields = nlohmann::json::array();
-        for (const auto& link : a.links)
+        for (const auto& link : entry.links)
             links.push_back({{"label", link.label}, {"path", link.path}});
-        for (const auto& [name, value] : a.fields)
+        for (const auto& [name, value] : entry.fields)
             fields.push_back({{"name", name}, {"value", value}});
         // Every name is set, because a template would find a missing one in the page around the alert.
-        out.push_back({{"id", a.id}, {"is_critical", a.is_critical}, {"cause", a.cause}, {"facts", a.facts},
-            {"button", false}, {"details", a.details}, {"links", links},
-            {"has_details", !a.details.empty() || !links.empty()}});
-        if (!a.button.path.empty())
-            out.back()["button"] = {{"label", a.button.label}, {"path", a.button.path}, {"fields", fields},
-                {"is_form", !fields.empty()},
-                {"is_main", a.is_critical && !std::exchange(has_main_button, true)}};
+        out.push_back({{"id", entry.id}, {"is_critical", entry.is_critical}, {"cause", entry.cause},
+            {"facts", entry.facts}, {"button", false}, {"details", entry.details}, {"links", links},
+            {"has_details", !entry.details.empty() || !links.empty()}});
+        if (!entry.button.path.empty())
+            out.back()["button"] = {{"label", entry.button.label}, {"path", entry.button.path},
+                {"fields", fields}, {"is_form", !fields.empty()},
+                {"is_main", entry.is_critical && !std::exchange(has_main_button, true)}};
     }
     return out;
 }

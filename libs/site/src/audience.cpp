@@ -52,11 +52,11 @@ typed_subject subject_of(const audience_term& term)
 }
 
 pqxx::result exec_audience_part(
-    db::transaction& tx, const db::statement& s, const audience& a, const audience::part& part)
+    db::transaction& tx, const db::statement& query, const audience& selection, const audience::part& part)
 {
     const auto subject = subject_of(part.term);
-    return tx.exec(
-        s, part.term.kind, subject.item_id, subject.number, part.courses, a.is_whole_school, a.creator);
+    return tx.exec(query, part.term.kind, subject.item_id, subject.number, part.courses,
+        selection.is_whole_school, selection.creator);
 }
 
 bool names_a_subject(const slices::row_kind& kind)
@@ -159,15 +159,16 @@ private:
             only.reset();
         has_first_term_ = true;
         audience::part out{term};
-        for (const auto& r : tx_.exec(select_audience_courses, term.kind, subject.item_id, subject.number)) {
-            const auto course = db::get<std::int64_t>(r, "course_id");
-            const auto guards = db::get<std::vector<std::int64_t>>(r, "guarded_by");
+        for (const auto& row : tx_.exec(select_audience_courses, term.kind, subject.item_id, subject.number))
+        {
+            const auto course = db::get<std::int64_t>(row, "course_id");
+            const auto guards = db::get<std::vector<std::int64_t>>(row, "guarded_by");
             if (only.value_or(course) != course ||
                 !std::ranges::all_of(guards, [&](auto c) { return holds(kind.needs, c); }))
                 continue;
             if (out.courses.empty() || out.courses.back() != course)
                 out.courses.push_back(course);
-            out.title = db::get<std::string>(r, "title");
+            out.title = db::get<std::string>(row, "title");
             require(kind.needs, guards);
         }
         if (out.courses.empty() && (names_a_subject(kind) || !rights_of(who_, kind.needs).sees_all))
@@ -202,41 +203,42 @@ audience require_audience(
 }
 
 // The terms are combined here: in one statement a wrong estimate for one of them could make all of it a nested loop.
-std::vector<audience_member> load_audience_members(db::transaction& tx, const audience& a)
+std::vector<audience_member> load_audience_members(db::transaction& tx, const audience& selection)
 {
     const auto load = [&](const audience::part& part) {
         std::vector<audience_member> found;
-        for (const auto& r : exec_audience_part(tx, select_audience_members, a, part))
+        for (const auto& r : exec_audience_part(tx, select_audience_members, selection, part))
             found.push_back({db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id")});
         std::sort(found.begin(), found.end());
         return found;
     };
-    auto out = load(a.parts.front());
+    auto out = load(selection.parts.front());
     out.erase(std::unique(out.begin(), out.end()), out.end());
-    for (auto part = a.parts.begin() + 1; part != a.parts.end() && !out.empty(); ++part) {
+    for (auto part = selection.parts.begin() + 1; part != selection.parts.end() && !out.empty(); ++part) {
         const auto others = load(*part);
-        std::erase_if(out, [&](const audience_member& m) {
-            return std::ranges::binary_search(others, m.user_id, {}, &audience_member::user_id) ==
+        std::erase_if(out, [&](const audience_member& member) {
+            return std::ranges::binary_search(others, member.user_id, {}, &audience_member::user_id) ==
                    part->term.is_negated;
         });
     }
     return out;
 }
 
-std::vector<base::uuid> load_audience_ids(db::transaction& tx, const audience& a)
+std::vector<base::uuid> load_audience_ids(db::transaction& tx, const audience& selection)
 {
     std::vector<base::uuid> out;
-    for (const auto& m : load_audience_members(tx, a))
+    for (const auto& m : load_audience_members(tx, selection))
         if (out.empty() || out.back() != m.user_id)
             out.push_back(m.user_id);
     return out;
 }
 
-int count_audience(db::transaction& tx, const audience& a)
+int count_audience(db::transaction& tx, const audience& selection)
 {
-    if (a.parts.size() > 1)
-        return static_cast<int>(load_audience_ids(tx, a).size());
-    return db::get<int>(exec_audience_part(tx, count_audience_members, a, a.parts.front())[0], "n");
+    if (selection.parts.size() > 1)
+        return static_cast<int>(load_audience_ids(tx, selection).size());
+    return db::get<int>(
+        exec_audience_part(tx, count_audience_members, selection, selection.parts.front())[0], "n");
 }
 
 std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& who)

@@ -14,10 +14,10 @@ namespace {
 
 bool is_positive_number(std::string_view text, std::int64_t max)
 {
-    std::int64_t n = 0;
+    std::int64_t number = 0;
     const auto* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, n);
-    return read.ec == std::errc() && read.ptr == end && n > 0 && n <= max && text.front() != '0';
+    const auto read = std::from_chars(text.data(), end, number);
+    return read.ec == std::errc() && read.ptr == end && number > 0 && number <= max && text.front() != '0';
 }
 
 std::optional<audience_term> parse_audience_term(std::string_view text)
@@ -83,11 +83,11 @@ std::string to_query_string(const audience_filter& filter)
            (filter.course_id ? "&course=" + std::to_string(*filter.course_id) : "");
 }
 
-nlohmann::json audience_to_json(const audience& a)
+nlohmann::json audience_to_json(const audience& selection)
 {
-    nlohmann::json out{
-        {"is_whole_school", a.is_whole_school}, {"creator", a.creator}, {"required", a.required}};
-    for (const auto& p : a.parts)
+    nlohmann::json out{{"is_whole_school", selection.is_whole_school}, {"creator", selection.creator},
+        {"required", selection.required}};
+    for (const auto& p : selection.parts)
         out["parts"].push_back({{"kind", p.term.kind}, {"subject", p.term.subject},
             {"is_negated", p.term.is_negated}, {"title", p.title}, {"courses", p.courses}});
     return out;
@@ -99,13 +99,13 @@ audience audience_from_json(const nlohmann::json& stored)
     stored.at("is_whole_school").get_to(out.is_whole_school);
     stored.at("creator").get_to(out.creator);
     stored.at("required").get_to(out.required);
-    for (const auto& p : stored.at("parts")) {
+    for (const auto& stored_part : stored.at("parts")) {
         auto& part = out.parts.emplace_back();
-        p.at("kind").get_to(part.term.kind);
-        p.at("subject").get_to(part.term.subject);
-        p.at("is_negated").get_to(part.term.is_negated);
-        p.at("title").get_to(part.title);
-        p.at("courses").get_to(part.courses);
+        stored_part.at("kind").get_to(part.term.kind);
+        stored_part.at("subject").get_to(part.term.subject);
+        stored_part.at("is_negated").get_to(part.term.is_negated);
+        stored_part.at("title").get_to(part.title);
+        stored_part.at("courses").get_to(part.courses);
     }
     return out;
 }
@@ -123,10 +123,10 @@ std::string describe_audience_part(const texts::localizer& tr, const audience::p
     return tr.text(kind->title, {{"title", part.title}, {"days", days}});
 }
 
-std::string describe_audience(const texts::localizer& tr, const audience& a)
+std::string describe_audience(const texts::localizer& tr, const audience& selection)
 {
     std::string out;
-    for (const auto& part : a.parts) {
+    for (const auto& part : selection.parts) {
         const auto words = describe_audience_part(tr, part);
         out += out.empty() ? "" : " · ";
         out += part.term.is_negated ? tr.text(texts::say("Except: {people}"), {{"people", words}}) : words;

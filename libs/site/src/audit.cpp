@@ -11,11 +11,11 @@
 namespace coursegate::site {
 namespace {
 
-std::optional<std::string> dump_unless_null(const nlohmann::json& j)
+std::optional<std::string> dump_unless_null(const nlohmann::json& value)
 {
-    if (j.is_null())
+    if (value.is_null())
         return std::nullopt;
-    return j.dump();
+    return value.dump();
 }
 
 std::optional<std::string> null_if_empty(const std::string& text)
@@ -31,20 +31,20 @@ void write_audit(db::transaction& tx, std::string_view service, const actor& by,
     if (const auto& slice = slices::find(std::string(service)); !slice.may_audit(what))
         throw std::logic_error(
             "`audits` of services/" + slice.service + "/slice.json is missing " + std::string(what));
-    events::audit_entry_created e;
-    e.actor = by.who;
-    e.on_behalf_of = by.on_behalf_of;
-    e.action = what;
-    e.target = target;
-    e.before = dump_unless_null(before);
-    e.after = dump_unless_null(after);
-    e.reason = by.why;
-    e.request_id = null_if_empty(by.request_id);
-    e.address = null_if_empty(by.address);
-    e.api_key_id = by.api_key_id;
-    e.via_daemon = by.through;
-    e.done_at = base::now();
-    outbox::add(tx, service, e, cause_of(by));
+    events::audit_entry_created event;
+    event.actor = by.who;
+    event.on_behalf_of = by.on_behalf_of;
+    event.action = what;
+    event.target = target;
+    event.before = dump_unless_null(before);
+    event.after = dump_unless_null(after);
+    event.reason = by.why;
+    event.request_id = null_if_empty(by.request_id);
+    event.address = null_if_empty(by.address);
+    event.api_key_id = by.api_key_id;
+    event.via_daemon = by.through;
+    event.done_at = base::now();
+    outbox::add(tx, service, event, cause_of(by));
 }
 
 events::cause cause_of(const actor& by)

@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::string_view body_header = "Coursegate-Body";
 
-std::int64_t unix_second_of(base::time_point t)
+std::int64_t unix_second_of(base::time_point time)
 {
-    return std::chrono::floor<std::chrono::seconds>(t.time_since_epoch()).count();
+    return std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count();
 }
 
 // <second>.<hex of HMAC-SHA256>. No signed part contains a blank, so the concatenation is unambiguous.
@@ -31,11 +31,11 @@ std::string sign_body_announcement(const base::secret& token, std::int64_t secon
 } // namespace
 
 void announce_body(
-    const base::secret& token, std::string_view target, http::client_request& r, base::time_point now)
+    const base::secret& token, std::string_view target, http::client_request& request, base::time_point now)
 {
-    if (r.body.size() > http::unchecked_body)
-        r.headers.set(std::string(body_header),
-            sign_body_announcement(token, unix_second_of(now), r.method, target, r.body.size()));
+    if (request.body.size() > http::unchecked_body)
+        request.headers.set(std::string(body_header),
+            sign_body_announcement(token, unix_second_of(now), request.method, target, request.body.size()));
 }
 
 bool is_body_announced(

@@ -55,9 +55,9 @@ std::string svg_percent(std::int64_t tenths)
     return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + "%";
 }
 
-std::optional<std::int64_t> value_at(const chart_series& s, std::size_t point)
+std::optional<std::int64_t> value_at(const chart_series& series, std::size_t point)
 {
-    return point < s.values.size() ? s.values[point] : std::nullopt;
+    return point < series.values.size() ? series.values[point] : std::nullopt;
 }
 
 std::int64_t left_of(std::size_t point)
@@ -66,9 +66,9 @@ std::int64_t left_of(std::size_t point)
 }
 
 // In tenths of a per cent of the plot's width.
-std::int64_t centre_of(std::size_t point, const chart& c)
+std::int64_t centre_of(std::size_t point, const chart& graph)
 {
-    return (left_of(point) + point_width / 2) * 1000 / left_of(c.points.size());
+    return (left_of(point) + point_width / 2) * 1000 / left_of(graph.points.size());
 }
 
 std::string band_path(std::size_t point)
@@ -77,17 +77,17 @@ std::string band_path(std::size_t point)
            std::to_string(point_width) + "V0z";
 }
 
-std::string series_path(const chart& c, const chart_series& s, const value_axis& axis)
+std::string series_path(const chart& graph, const chart_series& series, const value_axis& axis)
 {
     std::string out;
-    for (std::size_t i = 0; i < c.points.size(); ++i) {
-        const auto value = value_at(s, i);
+    for (std::size_t i = 0; i < graph.points.size(); ++i) {
+        const auto value = value_at(series, i);
         if (!value)
             continue;
         const auto height = axis.length(*value, plot_height);
-        if (s.style == chart_style::line || s.style == chart_style::comparison) {
+        if (series.style == chart_style::line || series.style == chart_style::comparison) {
             // "h0" has round caps drawn, so that a value between two gaps is a dot.
-            const bool continues = i > 0 && value_at(s, i - 1);
+            const bool continues = i > 0 && value_at(series, i - 1);
             out += (continues ? "L" : "M") + std::to_string(left_of(i) + point_width / 2) + " " +
                    std::to_string(plot_height - height) + (continues ? "" : "h0");
         }
@@ -98,84 +98,90 @@ std::string series_path(const chart& c, const chart_series& s, const value_axis&
 }
 
 // Bars lie outside the stretched box, which would distort their round corners.
-nlohmann::json bar_json(const chart& c, std::size_t point, std::int64_t from, std::int64_t to)
+nlohmann::json bar_json(const chart& graph, std::size_t point, std::int64_t from, std::int64_t to)
 {
     const auto share = [&](double points) {
-        const auto percent = std::to_string(points * 100 / static_cast<double>(c.points.size()));
+        const auto percent = std::to_string(points * 100 / static_cast<double>(graph.points.size()));
         return percent.substr(0, percent.find('.') + 3) + "%";
     };
-    const double width = std::min(0.64, 0.06 * static_cast<double>(c.points.size())); // a few bars stay slim
+    const double width =
+        std::min(0.64, 0.06 * static_cast<double>(graph.points.size())); // a few bars stay slim
     return {{"x", share(static_cast<double>(point) + (1 - width) / 2)}, {"width", share(width)},
         {"y", svg_percent(std::max<std::int64_t>(plot_height - to, 0))}, {"height", svg_percent(to - from)},
         {"current", false}};
 }
 
-nlohmann::json shape_json(const chart& c, const chart_series& s, const value_axis& axis)
+nlohmann::json shape_json(const chart& graph, const chart_series& series, const value_axis& axis)
 {
-    nlohmann::json out{{"style", style_names.at(static_cast<std::size_t>(s.style))}, {"d", ""},
+    nlohmann::json out{{"style", style_names.at(static_cast<std::size_t>(series.style))}, {"d", ""},
         {"bars", nlohmann::json::array()}};
-    if (s.style != chart_style::bars) {
-        out["d"] = series_path(c, s, axis);
+    if (series.style != chart_style::bars) {
+        out["d"] = series_path(graph, series, axis);
         return out;
     }
-    for (std::size_t i = 0; i < c.points.size(); ++i) {
-        const auto value = value_at(s, i).value_or(0);
+    for (std::size_t i = 0; i < graph.points.size(); ++i) {
+        const auto value = value_at(series, i).value_or(0);
         if (value == 0)
             continue;
-        auto bar = bar_json(c, i, 0, std::max(axis.length(value, plot_height), min_bar_height));
-        if (c.highlights_last && i + 1 == c.points.size())
-            bar["current"] = {{"centre", svg_percent(centre_of(i, c))}, {"value", c.scale.format(value)}};
+        auto bar = bar_json(graph, i, 0, std::max(axis.length(value, plot_height), min_bar_height));
+        if (graph.highlights_last && i + 1 == graph.points.size())
+            bar["current"] = {
+                {"centre", svg_percent(centre_of(i, graph))}, {"value", graph.scale.format(value)}};
         out["bars"].push_back(std::move(bar));
     }
     return out;
 }
 
-void add_marks(nlohmann::json& out, const chart& c, const value_axis& axis)
+void add_marks(nlohmann::json& out, const chart& graph, const value_axis& axis)
 {
     constexpr std::int64_t badge_width = 90,
                            badge_height = 130; // in a plot on a phone, in tenths of a per cent
     auto bars = nlohmann::json::array();
     std::vector<std::pair<std::int64_t, std::int64_t>> badges;
-    for (const auto& mark : c.marks) {
-        const auto from = axis.length(value_at(c.series.front(), mark.point).value_or(0), plot_height);
+    for (const auto& mark : graph.marks) {
+        const auto from = axis.length(value_at(graph.series.front(), mark.point).value_or(0), plot_height);
         const auto to = std::max(axis.length(mark.up_to, plot_height), from + min_bar_height);
-        bars.push_back(bar_json(c, mark.point, from, to));
-        const auto x = centre_of(mark.point, c);
-        auto y = std::max<std::int64_t>(plot_height - to, 0);
+        bars.push_back(bar_json(graph, mark.point, from, to));
+        const auto mark_x = centre_of(mark.point, graph);
+        auto mark_y = std::max<std::int64_t>(plot_height - to, 0);
         const auto covers = [&](const auto& other) {
-            return std::abs(other.first - x) < badge_width && std::abs(other.second - y) < badge_height;
+            return std::abs(other.first - mark_x) < badge_width &&
+                   std::abs(other.second - mark_y) < badge_height;
         };
         while (std::ranges::any_of(badges, covers))
-            y += badge_height / 2;
-        badges.emplace_back(x, y);
-        out["marks"].push_back({{"x", svg_percent(x)}, {"y", svg_percent(y)}, {"number", badges.size()}});
+            mark_y += badge_height / 2;
+        badges.emplace_back(mark_x, mark_y);
+        out["marks"].push_back(
+            {{"x", svg_percent(mark_x)}, {"y", svg_percent(mark_y)}, {"number", badges.size()}});
     }
-    if (c.marks.empty())
+    if (graph.marks.empty())
         return;
     out["shapes"].push_back({{"style", "mark"}, {"d", ""}, {"bars", bars}});
-    out["legend"].push_back({{"style", "mark"}, {"name", c.marks_name}});
+    out["legend"].push_back({{"style", "mark"}, {"name", graph.marks_name}});
 }
 
 // The tooltips, and the rows of the table. The table leaves out the points at which nothing happened.
-void add_points(nlohmann::json& out, const chart& c, const std::vector<const chart_series*>& shown)
+void add_points(nlohmann::json& out, const chart& graph, const std::vector<const chart_series*>& shown)
 {
-    const auto stride = (c.points.size() + max_axis_labels - 1) / max_axis_labels;
-    for (std::size_t i = 0; i < c.points.size(); ++i) {
-        const auto& point = c.points[i];
-        const auto position = c.highlights_last ? c.points.size() - 1 - i : i;
+    const auto stride = (graph.points.size() + max_axis_labels - 1) / max_axis_labels;
+    for (std::size_t i = 0; i < graph.points.size(); ++i) {
+        const auto& point = graph.points[i];
+        const auto position = graph.highlights_last ? graph.points.size() - 1 - i : i;
         if (position % stride == 0)
-            out["labels"].push_back({{"x", svg_percent(centre_of(i, c))}, {"label", point.label},
+            out["labels"].push_back({{"x", svg_percent(centre_of(i, graph))}, {"label", point.label},
                 {"is_minor", position / stride % 2 == 1},
-                {"is_current", c.highlights_last && position == 0}});
+                {"is_current", graph.highlights_last && position == 0}});
         auto tooltip = point.title;
         auto cells = nlohmann::json::array();
-        bool is_notable = std::ranges::count(c.marks, i, &chart_mark::point) > 0;
-        for (const auto* s : shown) {
-            const auto value = value_at(*s, i);
-            const auto text = i < s->texts.size() ? s->texts[i] : value ? c.scale.format(*value) : "";
+        bool is_notable = std::ranges::count(graph.marks, i, &chart_mark::point) > 0;
+        for (const auto* series : shown) {
+            const auto value = value_at(*series, i);
+            const auto text = i < series->texts.size() ? series->texts[i]
+                              : value                  ? graph.scale.format(*value)
+                                                       : "";
             is_notable = is_notable || value.value_or(0) > 0;
             if (!text.empty())
-                tooltip += "\n" + s->name + ": " + text;
+                tooltip += "\n" + series->name + ": " + text;
             cells.push_back({{"text", text}, {"path", cells.empty() && value > 0 ? point.path : ""}});
         }
         out["tooltips"].push_back({{"x", left_of(i)}, {"text", tooltip}});
@@ -184,12 +190,12 @@ void add_points(nlohmann::json& out, const chart& c, const std::vector<const cha
     }
 }
 
-nlohmann::json rows_json(
-    const page_translator& tr, const row_chart& c, const std::function<std::string(std::size_t)>& share_of)
+nlohmann::json rows_json(const page_translator& tr, const row_chart& graph,
+    const std::function<std::string(std::size_t)>& share_of)
 {
-    const bool compares = !c.compared_name.empty();
+    const bool compares = !graph.compared_name.empty();
     std::int64_t largest = 0;
-    for (const auto& row : c.rows)
+    for (const auto& row : graph.rows)
         largest = std::max({largest, row.count, compares ? row.compared.value_or(0) : 0});
     const value_axis axis(count_scale(tr), largest);
     const auto width = [&](std::int64_t n) {
@@ -197,12 +203,12 @@ nlohmann::json rows_json(
     };
     nlohmann::json out{{"plot", false}, {"has_legend", compares}, {"legend", nlohmann::json::array()}};
     if (compares)
-        out["legend"] = {
-            {{"style", "bars"}, {"name", c.name}}, {{"style", "compared"}, {"name", c.compared_name}}};
-    out["chart_title"] = c.title;
+        out["legend"] = {{{"style", "bars"}, {"name", graph.name}},
+            {{"style", "compared"}, {"name", graph.compared_name}}};
+    out["chart_title"] = graph.title;
     auto& list = out["row_list"];
-    for (std::size_t i = 0; i < c.rows.size(); ++i) {
-        const auto& row = c.rows[i];
+    for (std::size_t i = 0; i < graph.rows.size(); ++i) {
+        const auto& row = graph.rows[i];
         const bool is_compared = compares && row.compared;
         list["rows"].push_back({{"row", row.title}, {"count", tr.number(row.count)},
             {"path", row.count > 0 ? row.path : ""}, {"share", share_of(i)}, {"width", width(row.count)},
@@ -228,7 +234,7 @@ chart_scale money_scale(const page_translator& tr, base::currency in)
         round_steps(std::llround(std::pow(10, base::decimals_of(in))))};
 }
 
-chart_scale duration_scale(const pages& p, const page_translator& tr)
+chart_scale duration_scale(const pages& site_pages, const page_translator& tr)
 {
     constexpr std::int64_t second = 1000, minute = 60 * second, hour = 60 * minute;
     // Each multiple of a step is one that format_duration() writes exactly.
@@ -236,8 +242,8 @@ chart_scale duration_scale(const pages& p, const page_translator& tr)
         minute, 2 * minute, 5 * minute, 10 * minute, 20 * minute};
     for (const auto step : round_steps(hour))
         steps.push_back(step);
-    return {[&p, &tr](std::int64_t ms) {
-                return ms == 0 ? "0" : format_duration(std::chrono::milliseconds(ms), p, tr.seen_by);
+    return {[&site_pages, &tr](std::int64_t ms) {
+                return ms == 0 ? "0" : format_duration(std::chrono::milliseconds(ms), site_pages, tr.seen_by);
             },
         std::move(steps)};
 }
@@ -260,60 +266,64 @@ std::string format_share(std::int64_t part, std::int64_t whole)
     return whole > 0 ? std::to_string(percent_of(part, whole)) + "%" : "—";
 }
 
-nlohmann::json chart_json(const chart& c)
+nlohmann::json chart_json(const chart& graph)
 {
     std::vector<const chart_series*> shown;
     std::int64_t largest = 0;
-    for (const auto& s : c.series) {
+    for (const auto& series : graph.series) {
         std::int64_t peak = 0;
-        for (std::size_t i = 0; i < c.points.size(); ++i)
-            peak = std::max(peak, value_at(s, i).value_or(0));
+        for (std::size_t i = 0; i < graph.points.size(); ++i)
+            peak = std::max(peak, value_at(series, i).value_or(0));
         if (peak > 0 || shown.empty())
-            shown.push_back(&s);
-        if (s.style != chart_style::band)
+            shown.push_back(&series);
+        if (series.style != chart_style::band)
             largest = std::max(largest, peak);
     }
-    for (const auto& mark : c.marks)
+    for (const auto& mark : graph.marks)
         largest = std::max(largest, mark.up_to);
-    const value_axis axis(c.scale, largest);
+    const value_axis axis(graph.scale, largest);
 
     // Every name is set, because a template would find a missing one in the page around the chart.
-    nlohmann::json plot{{"id", c.id}, {"axis", c.axis}, {"width", left_of(c.points.size())},
-        {"names_axis", !c.highlights_last}};
+    nlohmann::json plot{{"id", graph.id}, {"axis", graph.axis}, {"width", left_of(graph.points.size())},
+        {"names_axis", !graph.highlights_last}};
     for (const auto* list : {"legend", "columns", "shapes", "marks", "labels", "tooltips", "table"})
         plot[list] = nlohmann::json::array();
     for (auto value = axis.top; value >= 0; value -= axis.step)
         plot["gridlines"].push_back({{"y", svg_percent(plot_height - axis.length(value, plot_height))},
-            {"label", c.scale.format(value)}});
-    for (const auto* s : shown) {
-        const auto style = style_names.at(static_cast<std::size_t>(s->style));
-        plot["legend"].push_back({{"style", style}, {"name", s->name}});
-        plot["columns"].push_back({{"name", s->name}});
+            {"label", graph.scale.format(value)}});
+    for (const auto* series : shown) {
+        const auto style = style_names.at(static_cast<std::size_t>(series->style));
+        plot["legend"].push_back({{"style", style}, {"name", series->name}});
+        plot["columns"].push_back({{"name", series->name}});
         auto& shapes = plot["shapes"];
-        shapes.insert(s->style == chart_style::band ? shapes.begin() : shapes.end(), shape_json(c, *s, axis));
+        shapes.insert(series->style == chart_style::band ? shapes.begin() : shapes.end(),
+            shape_json(graph, *series, axis));
     }
-    add_marks(plot, c, axis);
-    add_points(plot, c, shown);
-    const bool repeats_title = plot["legend"].size() == 1 && c.title.starts_with(c.series.front().name);
-    nlohmann::json out{{"chart_title", c.title}, {"has_legend", !repeats_title}, {"row_list", false}};
+    add_marks(plot, graph, axis);
+    add_points(plot, graph, shown);
+    const bool repeats_title =
+        plot["legend"].size() == 1 && graph.title.starts_with(graph.series.front().name);
+    nlohmann::json out{{"chart_title", graph.title}, {"has_legend", !repeats_title}, {"row_list", false}};
     out["legend"] = std::move(plot["legend"]);
     out["plot"] = std::move(plot);
     return out;
 }
 
-nlohmann::json funnel_json(const page_translator& tr, const row_chart& c)
+nlohmann::json funnel_json(const page_translator& tr, const row_chart& graph)
 {
-    return rows_json(tr, c, [&](std::size_t i) {
-        return i > 0 && c.rows[i - 1].count > 0 ? format_share(c.rows[i].count, c.rows[i - 1].count) : "";
+    return rows_json(tr, graph, [&](std::size_t i) {
+        return i > 0 && graph.rows[i - 1].count > 0
+                   ? format_share(graph.rows[i].count, graph.rows[i - 1].count)
+                   : "";
     });
 }
 
-nlohmann::json distribution_json(const page_translator& tr, const row_chart& c)
+nlohmann::json distribution_json(const page_translator& tr, const row_chart& graph)
 {
     std::int64_t all = 0;
-    for (const auto& row : c.rows)
+    for (const auto& row : graph.rows)
         all += row.count;
-    return rows_json(tr, c, [&](std::size_t i) { return format_share(c.rows[i].count, all); });
+    return rows_json(tr, graph, [&](std::size_t i) { return format_share(graph.rows[i].count, all); });
 }
 
 } // namespace coursegate::site

@@ -45,25 +45,25 @@ std::string in_basic_format(std::string iso)
     return iso;
 }
 
-std::string ical_timestamp(base::time_point t)
+std::string ical_timestamp(base::time_point time)
 {
-    return in_basic_format(base::to_iso8601(t).substr(0, 19)) + "Z";
+    return in_basic_format(base::to_iso8601(time).substr(0, 19)) + "Z";
 }
 
-std::string ical_event(const calendar_event& e, base::time_point now)
+std::string ical_event(const calendar_event& event, base::time_point now)
 {
-    auto out = "BEGIN:VEVENT\r\n" + fold_ical_line("UID:" + escape_ical_text(e.uid)) +
+    auto out = "BEGIN:VEVENT\r\n" + fold_ical_line("UID:" + escape_ical_text(event.uid)) +
                fold_ical_line("DTSTAMP:" + ical_timestamp(now)) +
-               fold_ical_line("DTSTART:" + ical_timestamp(e.starts_at)) +
-               fold_ical_line("DTEND:" + ical_timestamp(e.ends_at)) +
-               fold_ical_line("SEQUENCE:" + std::to_string(e.sequence)) +
-               fold_ical_line(e.is_cancelled ? "STATUS:CANCELLED" : "STATUS:CONFIRMED");
-    out += fold_ical_line("SUMMARY:" + escape_ical_text(e.summary)) +
-           fold_ical_line("DESCRIPTION:" + escape_ical_text(e.description));
-    if (!e.location.empty())
-        out += fold_ical_line("LOCATION:" + escape_ical_text(e.location));
-    if (!e.url.empty())
-        out += fold_ical_line("URL:" + e.url);
+               fold_ical_line("DTSTART:" + ical_timestamp(event.starts_at)) +
+               fold_ical_line("DTEND:" + ical_timestamp(event.ends_at)) +
+               fold_ical_line("SEQUENCE:" + std::to_string(event.sequence)) +
+               fold_ical_line(event.is_cancelled ? "STATUS:CANCELLED" : "STATUS:CONFIRMED");
+    out += fold_ical_line("SUMMARY:" + escape_ical_text(event.summary)) +
+           fold_ical_line("DESCRIPTION:" + escape_ical_text(event.description));
+    if (!event.location.empty())
+        out += fold_ical_line("LOCATION:" + escape_ical_text(event.location));
+    if (!event.url.empty())
+        out += fold_ical_line("URL:" + event.url);
     return out + "END:VEVENT\r\n";
 }
 
@@ -86,12 +86,12 @@ http::response icalendar_response(
     return http::response::text(200, out + "END:VCALENDAR\r\n", "text/calendar; charset=utf-8");
 }
 
-std::string google_calendar_url(const calendar_event& e)
+std::string google_calendar_url(const calendar_event& event)
 {
     return "https://calendar.google.com/calendar/render?action=TEMPLATE&text=" +
-           base::percent_encode(e.summary) + "&dates=" + ical_timestamp(e.starts_at) + "/" +
-           ical_timestamp(e.ends_at) + "&details=" + base::percent_encode(e.description) +
-           "&location=" + base::percent_encode(e.location);
+           base::percent_encode(event.summary) + "&dates=" + ical_timestamp(event.starts_at) + "/" +
+           ical_timestamp(event.ends_at) + "&details=" + base::percent_encode(event.description) +
+           "&location=" + base::percent_encode(event.location);
 }
 
 } // namespace coursegate::site

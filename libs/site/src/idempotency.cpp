@@ -54,14 +54,16 @@ stored_response load_stored_response(
     const auto found = tx.exec(select_response, call.who, call.key);
     if (found.empty())
         throw std::runtime_error("idempotency key was deleted concurrently"); // purged: try again
-    const auto& r = found[0];
-    if (db::get<std::string>(r, "route") != call.route || db::get_bytes(r, "body_hash") != call.body_hash)
+    const auto& existing = found[0];
+    if (db::get<std::string>(existing, "route") != call.route ||
+        db::get_bytes(existing, "body_hash") != call.body_hash)
         throw request_error(error_kind::conflict, slug::idempotency_key_reused,
             "This idempotency key was already used for a different request. Use a new key.",
             "Idempotency-Key");
-    const auto box = keys.decrypt({table_of(r), boxes_column, row}, db::get_bytes(r, "response_ciphertext"));
+    const auto box =
+        keys.decrypt({table_of(existing), boxes_column, row}, db::get_bytes(existing, "response_ciphertext"));
     stored_response out;
-    out.status = db::get<int>(r, "status");
+    out.status = db::get<int>(existing, "status");
     out.body = box.value().expose();
     out.replayed = true;
     return out;
@@ -125,14 +127,14 @@ stored_response json_response(int status, const nlohmann::json& body)
     return out;
 }
 
-http::response to_response(const stored_response& r)
+http::response to_response(const stored_response& stored)
 {
-    auto out = http::response::text(r.status, r.body, "application/json; charset=utf-8");
-    if (r.body.empty()) {
+    auto out = http::response::text(stored.status, stored.body, "application/json; charset=utf-8");
+    if (stored.body.empty()) {
         out = http::response{};
-        out.status = r.status;
+        out.status = stored.status;
     }
-    if (r.replayed)
+    if (stored.replayed)
         out.headers.set("Idempotent-Replayed", "true");
     return out;
 }

@@ -21,10 +21,10 @@ namespace {
 constexpr int purge_batch_size = 1000; // in one transaction
 
 // True if the route's callers expect JSON, also for a request error.
-bool is_api_route(const slices::route& r)
+bool is_api_route(const slices::route& route)
 {
-    return r.open_to == slices::audience::tools || r.open_to == slices::audience::providers ||
-           r.path.starts_with("/v1/");
+    return route.open_to == slices::audience::tools || route.open_to == slices::audience::providers ||
+           route.path.starts_with("/v1/");
 }
 
 // Hashes long bodies away from the loop. Most daemons never get one, so the thread starts with the first.
@@ -58,10 +58,11 @@ struct served_route
     std::shared_ptr<body_hashing> hashing{};
 };
 
-async::task<http::admission> admit_gateway(const served_route& r, http::request& request, std::size_t bytes)
+async::task<http::admission> admit_gateway(
+    const served_route& served, http::request& request, std::size_t bytes)
 {
     http::admission out;
-    if (!is_body_announced(r.token, request, bytes))
+    if (!is_body_announced(served.token, request, bytes))
         out.refusal = http::body_too_large(http::unchecked_body);
     co_return out;
 }
@@ -80,35 +81,35 @@ route_handler secret_check_handler(const inner_route& of)
         };
 }
 
-async::task<http::response> serve_route(const served_route& r, http::request& request)
+async::task<http::response> serve_route(const served_route& served, http::request& request)
 {
     std::string body_hash;
     if (request.body.size() > body_hashing::max_inline_hash_bytes)
-        body_hash = co_await r.hashing->hash_body(request.body);
+        body_hash = co_await served.hashing->hash_body(request.body);
     signed_request asked{request.method, request.target, request.body, signed_headers(request.headers)};
     asked.body_hash = body_hash;
     const auto header = request.headers.get(caller_header).value_or("");
-    const auto by = read_caller(r.token, asked, header);
+    const auto by = read_caller(served.token, asked, header);
     if (!by) {
         request.log.warning("request rejected: caller is not web-gateway, or GATEWAY_TOKEN does not match");
         co_return http::response::error(
             401, std::string(slug::unauthorized), "Only web-gateway can call this endpoint.");
     }
-    if (!r.replays->is_first_use(header, by->signed_at)) {
+    if (!served.replays->is_first_use(header, by->signed_at)) {
         request.log.warning("signed request rejected: replayed, or older than this process");
         co_return http::response::error(
             401, std::string(slug::unauthorized), "A signed request can be used only once.");
     }
     request.remote_address = by->address;
     request.request_id = by->request_id;
-    const response_factory make = [&] { return r.handler(request, by->who); };
-    if (r.is_api_route)
+    const response_factory make = [&] { return served.handler(request, by->who); };
+    if (served.is_api_route)
         co_return co_await respond_with_json(request, make);
-    co_return co_await respond_with_page(request, r.templates, by->who, make);
+    co_return co_await respond_with_page(request, served.templates, by->who, make);
 }
 
-std::vector<http::route> routes_of(
-    const slices::slice& declared, const inner_settings& s, const pages& p, std::vector<inner_route> table)
+std::vector<http::route> routes_of(const slices::slice& declared, const inner_settings& options,
+    const pages& site_pages, std::vector<inner_route> table)
 {
     if (const auto wrong = route_mismatches(declared, table); !wrong.empty())
         throw std::logic_error(
@@ -118,23 +119,24 @@ std::vector<http::route> routes_of(
     const auto hashing = std::make_shared<body_hashing>();
     std::set<std::string> checked_paths;
     for (auto& one : table) {
-        const auto& declared_route =
-            *std::find_if(declared.routes.begin(), declared.routes.end(), [&](const slices::route& r) {
-                return r.path == one.path &&
-                       (one.method == "OPTIONS" ? needs_upload_check(r) : r.method == one.method);
+        const auto& declared_route = *std::find_if(
+            declared.routes.begin(), declared.routes.end(), [&](const slices::route& candidate) {
+                return candidate.path == one.path &&
+                       (one.method == "OPTIONS" ? needs_upload_check(candidate)
+                                                : candidate.method == one.method);
             });
-        const auto shared = std::make_shared<served_route>(
-            served_route{p, s.token, std::move(one.handler), is_api_route(declared_route), replays});
+        const auto shared = std::make_shared<served_route>(served_route{
+            site_pages, options.token, std::move(one.handler), is_api_route(declared_route), replays});
         shared->hashing = hashing;
-        http::route r;
-        r.method = one.method;
-        r.pattern = one.path;
-        r.handler = [shared](http::request& request) { return serve_route(*shared, request); };
-        r.body_limit = declared_route.body_limit;
-        r.admit = [shared](http::request& request, std::size_t bytes) {
+        http::route handled;
+        handled.method = one.method;
+        handled.pattern = one.path;
+        handled.handler = [shared](http::request& request) { return serve_route(*shared, request); };
+        handled.body_limit = declared_route.body_limit;
+        handled.admit = [shared](http::request& request, std::size_t bytes) {
             return admit_gateway(*shared, request, bytes);
         };
-        out.push_back(std::move(r));
+        out.push_back(std::move(handled));
         if (declared_route.open_to == slices::audience::providers && checked_paths.insert(one.path).second) {
             const auto check = std::make_shared<served_route>(*shared);
             check->handler = secret_check_handler(one);
@@ -146,11 +148,11 @@ std::vector<http::route> routes_of(
     return out;
 }
 
-http::server_settings server_settings_for(const inner_settings& s)
+http::server_settings server_settings_for(const inner_settings& options)
 {
     http::server_settings out;
-    out.host = s.host;
-    out.port = s.port;
+    out.host = options.host;
+    out.port = options.port;
     out.set_by = "HOST, INTERNAL_PORT";
     out.metrics_name = "inner";
     out.header_limit = 32 * 1024; // the browser's headers plus the gateway's caller header
@@ -158,10 +160,10 @@ http::server_settings server_settings_for(const inner_settings& s)
     return out;
 }
 
-inner_settings with_host(inner_settings s, const std::string& host)
+inner_settings with_host(inner_settings options, const std::string& host)
 {
-    s.host = host;
-    return s;
+    options.host = host;
+    return options;
 }
 
 } // namespace
@@ -179,10 +181,10 @@ std::string route_mismatches(const slices::slice& declared, const std::vector<in
 {
     std::set<std::string> declared_routes;
     std::set<std::string> served;
-    for (const auto& r : declared.routes) {
-        declared_routes.insert(r.method + " " + r.path);
-        if (needs_upload_check(r))
-            declared_routes.insert("OPTIONS " + r.path);
+    for (const auto& route : declared.routes) {
+        declared_routes.insert(route.method + " " + route.path);
+        if (needs_upload_check(route))
+            declared_routes.insert("OPTIONS " + route.path);
     }
     for (const auto& r : table)
         served.insert(r.method + " " + r.path);
@@ -196,13 +198,13 @@ std::string route_mismatches(const slices::slice& declared, const std::vector<in
     return out;
 }
 
-inner_server::inner_server(
-    runtime::slice_daemon& d, inner_settings s, const pages& p, std::vector<inner_route> table)
-    : inner_server(d.executor(), slices::find(d.configuration().service),
-          with_host(std::move(s), d.configuration().admin_host), p, std::move(table))
+inner_server::inner_server(runtime::slice_daemon& daemon, inner_settings options, const pages& site_pages,
+    std::vector<inner_route> table)
+    : inner_server(daemon.executor(), slices::find(daemon.configuration().service),
+          with_host(std::move(options), daemon.configuration().admin_host), site_pages, std::move(table))
 {
-    d.run_periodically(
-        std::chrono::hours(1), "purge-idempotency-keys", [&db = d.database()]() -> async::task<void> {
+    daemon.run_periodically(
+        std::chrono::hours(1), "purge-idempotency-keys", [&db = daemon.database()]() -> async::task<void> {
             auto forget = [](db::transaction& tx) { return purge_idempotency_keys(tx, purge_batch_size); };
             int forgotten = purge_batch_size;
             while (forgotten == purge_batch_size)
@@ -210,10 +212,10 @@ inner_server::inner_server(
         });
 }
 
-inner_server::inner_server(async::executor ex, const slices::slice& declared, inner_settings s,
-    const pages& p, std::vector<inner_route> table)
+inner_server::inner_server(async::executor ex, const slices::slice& declared, inner_settings options,
+    const pages& site_pages, std::vector<inner_route> table)
     : server_(std::make_unique<http::server>(
-          ex, server_settings_for(s), routes_of(declared, s, p, std::move(table))))
+          ex, server_settings_for(options), routes_of(declared, options, site_pages, std::move(table))))
 {}
 
 inner_server::~inner_server() = default;

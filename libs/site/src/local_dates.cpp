@@ -42,19 +42,19 @@ std::vector<base::time_point> hours_of_today(base::time_point now, const reader&
     return out;
 }
 
-std::string format_iso_date(base::time_point t, const reader& who)
+std::string format_iso_date(base::time_point time, const reader& who)
 {
-    return cctz::format("%Y-%m-%d", t, zone_of(who));
+    return cctz::format("%Y-%m-%d", time, zone_of(who));
 }
 
-std::string format_hour(base::time_point t, const reader& who)
+std::string format_hour(base::time_point time, const reader& who)
 {
-    return cctz::format("%H", t, zone_of(who));
+    return cctz::format("%H", time, zone_of(who));
 }
 
-std::string format_date_time(base::time_point t, const reader& who)
+std::string format_date_time(base::time_point time, const reader& who)
 {
-    return cctz::format("%Y-%m-%d %H:%M:%S", t, zone_of(who));
+    return cctz::format("%Y-%m-%d %H:%M:%S", time, zone_of(who));
 }
 
 std::optional<time_range> parse_day_range(std::string_view date, const reader& who)
@@ -73,9 +73,10 @@ std::optional<time_range> parse_day_range(std::string_view date, const reader& w
     return out;
 }
 
-std::string format_duration(base::duration d, const pages& site_pages, const reader& who)
+std::string format_duration(base::duration duration, const pages& site_pages, const reader& who)
 {
-    const auto ms = std::max<std::int64_t>(0, std::chrono::round<std::chrono::milliseconds>(d).count());
+    const auto ms =
+        std::max<std::int64_t>(0, std::chrono::round<std::chrono::milliseconds>(duration).count());
     const auto tr = [&](std::string_view unit, std::string n) {
         return site_pages.text(who.language, unit, {{"n", std::move(n)}});
     };

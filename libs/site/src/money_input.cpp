@@ -12,9 +12,9 @@ namespace {
 using base::currency;
 
 // As input::fold_for_comparison() writes them, each between blanks.
-std::string_view currency_names(currency c)
+std::string_view currency_names(currency denomination)
 {
-    switch (c) {
+    switch (denomination) {
     case currency::rub:
         return " ₽ р руб рубль рубля рублей рублі рублів rub rur rouble roubles ruble rubles ";
     case currency::uah:
@@ -34,7 +34,7 @@ std::string_view currency_names(currency c)
 }
 
 // The number alone, if nothing but the currency's name is beside it. Else the whole text.
-std::string without_currency(std::string_view text, currency c)
+std::string without_currency(std::string_view text, currency denomination)
 {
     const auto all = input::fold_for_comparison(text);
     const auto from = all.find_first_of("0123456789");
@@ -43,7 +43,7 @@ std::string without_currency(std::string_view text, currency c)
     const auto to = all.find_last_of("0123456789") + 1;
     const auto is_name = [&](std::string_view word) {
         return word.empty() ||
-               currency_names(c).find(" " + std::string(word) + " ") != std::string_view::npos;
+               currency_names(denomination).find(" " + std::string(word) + " ") != std::string_view::npos;
     };
     const std::string_view whole = all;
     const bool fits =
@@ -53,17 +53,17 @@ std::string without_currency(std::string_view text, currency c)
 
 } // namespace
 
-money_input parse_money_input(std::string_view text, currency c, const std::string& field)
+money_input parse_money_input(std::string_view text, currency denomination, const std::string& field)
 {
-    const auto read = input::parse_amount(without_currency(text, c), decimals_of(c));
+    const auto read = input::parse_amount(without_currency(text, denomination), decimals_of(denomination));
     if (!read.value)
         throw invalid(field, read.error);
-    const auto m = parse_money(read.value->decimal, c);
-    if (!m)
+    const auto amount = parse_money(read.value->decimal, denomination);
+    if (!amount)
         throw validation_error(field,
             texts::say("“{typed}” is not a valid amount. Enter a number, such as 1500 or 1500.50."),
             {{"typed", std::string(text)}});
-    return {*m, read.value->is_guessed};
+    return {*amount, read.value->is_guessed};
 }
 
 bool is_nominal_price(const base::money& price)

@@ -50,17 +50,17 @@ constexpr auto is_plain_byte = [] {
 }();
 
 // Converts a JSON scalar to a mustache value; objects and lists stay JSON.
-mustache::value from_json_value(const nlohmann::json& j)
+mustache::value from_json_value(const nlohmann::json& json)
 {
-    if (j.is_string())
-        return std::string_view(j.get_ref<const std::string&>());
-    if (j.is_boolean())
-        return j.get<bool>();
-    if (j.is_number_integer())
-        return j.get<std::int64_t>();
-    if (j.is_null())
+    if (json.is_string())
+        return std::string_view(json.get_ref<const std::string&>());
+    if (json.is_boolean())
+        return json.get<bool>();
+    if (json.is_number_integer())
+        return json.get<std::int64_t>();
+    if (json.is_null())
         return {};
-    return &j;
+    return &json;
 }
 
 mustache::value find_member(const mustache::value& of, std::string_view name)
@@ -80,17 +80,17 @@ bool has_null_member(const mustache::value& of, std::string_view name)
     return json != nullptr && (*json)->is_object() && (*json)->contains(name);
 }
 
-bool is_falsy(const mustache::value& v)
+bool is_falsy(const mustache::value& content)
 {
-    if (const auto* yes = std::get_if<bool>(&v))
+    if (const auto* yes = std::get_if<bool>(&content))
         return !*yes;
-    if (const auto* text = std::get_if<std::string_view>(&v))
+    if (const auto* text = std::get_if<std::string_view>(&content))
         return text->empty();
-    if (const auto* json = std::get_if<const nlohmann::json*>(&v))
+    if (const auto* json = std::get_if<const nlohmann::json*>(&content))
         return (*json)->is_array() && (*json)->empty();
-    if (const auto* all = std::get_if<const mustache::list*>(&v))
+    if (const auto* all = std::get_if<const mustache::list*>(&content))
         return (*all)->is_empty();
-    return v.index() == 0;
+    return content.index() == 0;
 }
 
 } // namespace
@@ -182,14 +182,14 @@ mustache::value mustache::find(const scopes& where, const std::vector<std::strin
 void mustache::render_range(std::size_t from, std::size_t to, scopes& where, std::string& out) const
 {
     for (std::size_t i = from; i < to;) {
-        const auto& p = parts_[i++];
-        if (p.is == part::kind::text) {
-            out += p.text;
+        const auto& current = parts_[i++];
+        if (current.is == part::kind::text) {
+            out += current.text;
             continue;
         }
-        const auto found = find(where, p.path);
-        if (p.is == part::kind::value || p.is == part::kind::markup) {
-            const bool as_it_is = p.is == part::kind::markup || escaping_ == escaping::none;
+        const auto found = find(where, current.path);
+        if (current.is == part::kind::value || current.is == part::kind::markup) {
+            const bool as_it_is = current.is == part::kind::markup || escaping_ == escaping::none;
             if (const auto* text = std::get_if<std::string_view>(&found))
                 as_it_is ? void(out += *text) : append_html(out, *text);
             else if (const auto* number = std::get_if<std::int64_t>(&found))
@@ -198,16 +198,16 @@ void mustache::render_range(std::size_t from, std::size_t to, scopes& where, std
                 out += (*json)->is_number() ? (*json)->dump() : std::string();
             continue;
         }
-        const auto inside = [&](value v) {
-            where.push_back(v);
-            render_range(i, p.end, where, out);
+        const auto inside = [&](value content) {
+            where.push_back(content);
+            render_range(i, current.end, where, out);
             where.pop_back();
         };
         const auto* json = std::get_if<const nlohmann::json*>(&found);
-        if (is_falsy(found) != (p.is == part::kind::inverted))
+        if (is_falsy(found) != (current.is == part::kind::inverted))
             ; // left out
-        else if (p.is == part::kind::inverted)
-            render_range(i, p.end, where, out);
+        else if (current.is == part::kind::inverted)
+            render_range(i, current.end, where, out);
         else if (const auto* all = std::get_if<const list*>(&found))
             (*all)->each(inside);
         else if (json != nullptr && (*json)->is_array())
@@ -215,7 +215,7 @@ void mustache::render_range(std::size_t from, std::size_t to, scopes& where, std
                 inside(from_json_value(one));
         else
             inside(found);
-        i = p.end;
+        i = current.end;
     }
 }
 

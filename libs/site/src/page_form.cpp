@@ -75,39 +75,39 @@ form submitted_form(const http::request& request, const form::limits& bounds)
     return out;
 }
 
-actor actor_with_reason(const visitor& who, const http::request& request, form& f)
+actor actor_with_reason(const visitor& who, const http::request& request, form& submitted)
 {
     auto out = who.as_actor(request);
-    out.why = validate_line(f.text("reason"), "reason", 500);
+    out.why = validate_line(submitted.text("reason"), "reason", 500);
     // Events require a reason, and a dash reads as none in every language.
     if (out.why->empty())
         out.why = "–";
     return out;
 }
 
-std::optional<std::string> note_for_student(form& f)
+std::optional<std::string> note_for_student(form& submitted)
 {
-    auto text = validate_line(f.text_or("message_to_student", ""), "message_to_student", 500);
+    auto text = validate_line(submitted.text_or("message_to_student", ""), "message_to_student", 500);
     return text.empty() ? std::nullopt : std::optional(std::move(text));
 }
 
-idempotent_call form_idempotency_key(const visitor& who, const http::request& request, form& f)
+idempotent_call form_idempotency_key(const visitor& who, const http::request& request, form& submitted)
 {
     idempotent_call out;
     out.who = who.name();
-    out.key = base::to_string(validate_uuid(f.text("once"), "once"));
+    out.key = base::to_string(validate_uuid(submitted.text("once"), "once"));
     out.route = request.method + " " + request.path;
     out.body_hash = base::sha256(request.target + "\n" + request.body);
     return out;
 }
 
-form_error record_form_error(const pages& p, const visitor& who, const request_error& error)
+form_error record_form_error(const pages& site_pages, const visitor& who, const request_error& error)
 {
     who.refused_field = error.field();
-    return {form_error_text(p, who.language, error), error.field()};
+    return {form_error_text(site_pages, who.language, error), error.field()};
 }
 
-async::task<form_error> catch_form_error(const pages& p, const visitor& who, async::task<void> work)
+async::task<form_error> catch_form_error(const pages& site_pages, const visitor& who, async::task<void> work)
 {
     form_error out;
     try {
@@ -116,56 +116,58 @@ async::task<form_error> catch_form_error(const pages& p, const visitor& who, asy
     catch (const request_error& error) {
         if (error.kind() == error_kind::not_found || error.kind() == error_kind::forbidden)
             throw;
-        out = record_form_error(p, who, error);
+        out = record_form_error(site_pages, who, error);
     }
     co_return out;
 }
 
-async::task<std::string> catch_form_error_text(const pages& p, const visitor& who, async::task<void> work)
+async::task<std::string> catch_form_error_text(
+    const pages& site_pages, const visitor& who, async::task<void> work)
 {
-    auto found = co_await catch_form_error(p, who, std::move(work));
+    auto found = co_await catch_form_error(site_pages, who, std::move(work));
     co_return std::move(found.sentence);
 }
 
-std::string field_label(const pages& p, std::string_view language, std::string_view field)
+std::string field_label(const pages& site_pages, std::string_view language, std::string_view field)
 {
     for (const auto& [name, label] : labels)
         if (name == field)
-            return p.text(language, label);
+            return site_pages.text(language, label);
     return std::string(field);
 }
 
 std::string form_error_text(
-    const pages& p, std::string_view language, std::string_view slug, std::string_view field)
+    const pages& site_pages, std::string_view language, std::string_view slug, std::string_view field)
 {
-    const auto label = field_label(p, language, field);
+    const auto label = field_label(site_pages, language, field);
     if (label == field)
-        return p.text(language, unlabelled_error_text(slug));
+        return site_pages.text(language, unlabelled_error_text(slug));
     const values args{{"field", label}};
     if (slug == slug::duplicate)
-        return p.text(language, say("{field}: already in use."), args);
+        return site_pages.text(language, say("{field}: already in use."), args);
     if (slug == slug::missing_field)
-        return p.text(language, say("{field}: this field is required."), args);
+        return site_pages.text(language, say("{field}: this field is required."), args);
     if (slug == slug::unknown_field)
-        return p.text(language, say("{field}: unknown field."), args);
-    return p.text(language, say("{field}: invalid value."), args);
+        return site_pages.text(language, say("{field}: unknown field."), args);
+    return site_pages.text(language, say("{field}: invalid value."), args);
 }
 
-std::string form_error_text(const pages& p, std::string_view language, const request_error& error)
+std::string form_error_text(const pages& site_pages, std::string_view language, const request_error& error)
 {
     if (error.user_message().empty() && is_from_stale_page(error))
-        return p.text(
+        return site_pages.text(
             language, say("Something has changed since you opened this page. Check it and try again."));
     if (error.user_message().empty())
-        return form_error_text(p, language, error.slug(), error.field());
+        return form_error_text(site_pages, language, error.slug(), error.field());
     values args(error.user_message().values.begin(), error.user_message().values.end());
-    args.emplace_back("field", field_label(p, language, error.field()));
-    return p.text(language, error.user_message().text, args);
+    args.emplace_back("field", field_label(site_pages, language, error.field()));
+    return site_pages.text(language, error.user_message().text, args);
 }
 
-std::string translate_error(const pages& p, std::string_view language, const input::error_message& s)
+std::string translate_error(
+    const pages& site_pages, std::string_view language, const input::error_message& message)
 {
-    return p.text(language, s.text, values(s.values.begin(), s.values.end()));
+    return site_pages.text(language, message.text, values(message.values.begin(), message.values.end()));
 }
 
 } // namespace coursegate::site

@@ -4,20 +4,20 @@
 
 namespace coursegate::site {
 
-http::response to_response(const page_part& p, int status)
+http::response to_response(const page_part& part, int status)
 {
     nlohmann::json all;
-    all["title"] = p.title;
-    all["body"] = p.body;
-    if (p.is_wide)
+    all["title"] = part.title;
+    all["body"] = part.body;
+    if (part.is_wide)
         all["wide"] = true;
-    if (!p.scripts.empty())
-        all["scripts"] = p.scripts;
-    if (!p.summary.empty())
-        all["summary"] = p.summary;
-    if (!p.image.empty())
-        all["picture"] = p.image;
-    if (p.is_unlisted)
+    if (!part.scripts.empty())
+        all["scripts"] = part.scripts;
+    if (!part.summary.empty())
+        all["summary"] = part.summary;
+    if (!part.image.empty())
+        all["picture"] = part.image;
+    if (part.is_unlisted)
         all["unlisted"] = true;
     auto out = http::response::json(status, all);
     out.headers.set("Content-Type", std::string(part_type));

@@ -116,13 +116,13 @@ std::string_view button_label_for(std::string_view path)
 
 void add_school_branding(nlohmann::json& out)
 {
-    auto s = current_school();
+    auto branding = current_school();
     out["school"] = name_of_school();
-    out["school_logo"] = std::move(s.logo);
-    out["school_colours"] = std::move(s.colours);
-    out["school_terms"] = s.terms.size() == 1 ? s.terms.front() : std::string();
+    out["school_logo"] = std::move(branding.logo);
+    out["school_colours"] = std::move(branding.colours);
+    out["school_terms"] = branding.terms.size() == 1 ? branding.terms.front() : std::string();
     out["school_sellers"] =
-        s.terms.size() > 1 ? slices::find_page_by_role(slices::page_role::shop).path : std::string();
+        branding.terms.size() > 1 ? slices::find_page_by_role(slices::page_role::shop).path : std::string();
 }
 
 nlohmann::json main_tabs_json(

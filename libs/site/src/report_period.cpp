@@ -29,10 +29,10 @@ std::vector<base::time_point> bars_of(std::span<const base::time_point> day_star
 }
 
 // "Dec 29", "29.12"
-std::string short_date(base::time_point t, const reader& who)
+std::string short_date(base::time_point time, const reader& who)
 {
     constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
-    const auto date = format_iso_date(t, who);
+    const auto date = format_iso_date(time, who);
     const auto month = date.substr(5, 2), day = date.substr(8, 2);
     return who.language == "en" ? std::string(months.substr((std::stoul(month) - 1) * 3, 3)) + " " +
                                       std::to_string(std::stoi(day))

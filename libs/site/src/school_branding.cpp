@@ -20,10 +20,10 @@ school_state& global_school()
 
 } // namespace
 
-void set_school(school s)
+void set_school(school branding)
 {
     const std::lock_guard lock(global_school().mutex);
-    global_school().now = std::move(s);
+    global_school().now = std::move(branding);
 }
 
 school current_school()

@@ -10,18 +10,18 @@ namespace coursegate::site {
 namespace {
 
 // No part contains a line break, so the concatenation is unambiguous.
-std::string signature_of(const base::secret& token, std::string_view payload, const signed_request& r)
+std::string signature_of(const base::secret& token, std::string_view payload, const signed_request& request)
 {
     std::string all;
-    for (const auto part : {payload, r.method, r.target})
+    for (const auto part : {payload, request.method, request.target})
         (all += part) += '\n';
-    all += r.body_hash.empty() ? base::sha256(r.body) : std::string(r.body_hash);
+    all += request.body_hash.empty() ? base::sha256(request.body) : std::string(request.body_hash);
     return base::hmac_sha256(base::hmac_sha256(token.expose(), "coursegate caller"), all);
 }
 
-std::int64_t to_microseconds(base::time_point t)
+std::int64_t to_microseconds(base::time_point time)
 {
-    return t.time_since_epoch().count();
+    return time.time_since_epoch().count();
 }
 
 base::time_point from_microseconds(std::int64_t microseconds)
@@ -53,26 +53,26 @@ base::uuid id_of(const std::string& text)
     return base::parse_uuid(text).value();
 }
 
-nlohmann::json json_of(const auth_state& p)
+nlohmann::json json_of(const auth_state& state)
 {
     nlohmann::json out;
-    out["by"] = p.signed_in_by;
-    out["at"] = to_microseconds(p.signed_in_at);
-    out["has_factor"] = p.has_factor;
-    out["now"] = to_microseconds(p.now);
-    if (p.second_factor_verified_at)
-        out["second_factor_verified_at"] = to_microseconds(*p.second_factor_verified_at);
+    out["by"] = state.signed_in_by;
+    out["at"] = to_microseconds(state.signed_in_at);
+    out["has_factor"] = state.has_factor;
+    out["now"] = to_microseconds(state.now);
+    if (state.second_factor_verified_at)
+        out["second_factor_verified_at"] = to_microseconds(*state.second_factor_verified_at);
     return out;
 }
 
-auth_state parse_auth_state(const nlohmann::json& j)
+auth_state parse_auth_state(const nlohmann::json& object)
 {
     auth_state out;
-    out.signed_in_by = j.at("by").get<std::string>();
-    out.signed_in_at = from_microseconds(j.at("at").get<std::int64_t>());
-    out.has_factor = j.at("has_factor").get<bool>();
-    out.now = from_microseconds(j.at("now").get<std::int64_t>());
-    if (const auto at = find_optional<std::int64_t>(j, "second_factor_verified_at"))
+    out.signed_in_by = object.at("by").get<std::string>();
+    out.signed_in_at = from_microseconds(object.at("at").get<std::int64_t>());
+    out.has_factor = object.at("has_factor").get<bool>();
+    out.now = from_microseconds(object.at("now").get<std::int64_t>());
+    if (const auto at = find_optional<std::int64_t>(object, "second_factor_verified_at"))
         out.second_factor_verified_at = from_microseconds(*at);
     return out;
 }
@@ -103,30 +103,30 @@ nlohmann::json json_of(const visitor& who)
     return out;
 }
 
-visitor parse_visitor(const nlohmann::json& j)
+visitor parse_visitor(const nlohmann::json& object)
 {
     visitor out;
-    out.user_id = id_of(j.at("user").get<std::string>());
-    out.session_id = id_of(j.at("session").get<std::string>());
-    out.email = j.at("email").get<std::string>();
-    out.first_name = j.at("first_name").get<std::string>();
-    out.last_name = j.at("last_name").get<std::string>();
-    out.language = j.at("language").get<std::string>();
-    out.time_zone = j.at("time_zone").get<std::string>();
-    out.csrf = j.at("csrf").get<std::string>();
-    out.roles = j.at("roles").get<std::set<std::string>>();
-    out.authors_of = j.at("courses").get<std::set<std::int64_t>>();
-    if (const auto teams = find_optional<std::vector<std::string>>(j, "teams")) {
+    out.user_id = id_of(object.at("user").get<std::string>());
+    out.session_id = id_of(object.at("session").get<std::string>());
+    out.email = object.at("email").get<std::string>();
+    out.first_name = object.at("first_name").get<std::string>();
+    out.last_name = object.at("last_name").get<std::string>();
+    out.language = object.at("language").get<std::string>();
+    out.time_zone = object.at("time_zone").get<std::string>();
+    out.csrf = object.at("csrf").get<std::string>();
+    out.roles = object.at("roles").get<std::set<std::string>>();
+    out.authors_of = object.at("courses").get<std::set<std::int64_t>>();
+    if (const auto teams = find_optional<std::vector<std::string>>(object, "teams")) {
         out.teams = parse_team_rights(*teams);
-        out.route_needs = slices::parse_right(j.at("needs").get<std::string>()).value_or(right::owner);
+        out.route_needs = slices::parse_right(object.at("needs").get<std::string>()).value_or(right::owner);
     }
-    out.scopes = j.at("scopes").get<std::set<std::string>>();
-    out.program = j.at("program").get<std::string>();
-    if (const auto key = find_optional<std::string>(j, "key"))
+    out.scopes = object.at("scopes").get<std::set<std::string>>();
+    out.program = object.at("program").get<std::string>();
+    if (const auto key = find_optional<std::string>(object, "key"))
         out.api_key_id = id_of(*key);
-    out.through = find_optional<std::string>(j, "through");
-    out.on_behalf_of = find_optional<std::string>(j, "actor");
-    out.auth = parse_auth_state(j.at("shown"));
+    out.through = find_optional<std::string>(object, "through");
+    out.on_behalf_of = find_optional<std::string>(object, "actor");
+    out.auth = parse_auth_state(object.at("shown"));
     return out;
 }
 
@@ -142,28 +142,28 @@ std::string signed_headers(const http::headers& all)
 }
 
 std::string sign_caller(
-    const base::secret& token, const signed_request& r, const caller& c, base::time_point now)
+    const base::secret& token, const signed_request& request, const caller& sender, base::time_point now)
 {
     nlohmann::json all;
     all["at"] = to_microseconds(now);
-    all["who"] = json_of(c.who);
-    all["address"] = c.address;
-    all["request_id"] = c.request_id;
+    all["who"] = json_of(sender.who);
+    all["address"] = sender.address;
+    all["request_id"] = sender.request_id;
     // A member and no part of signature_of(), so that the daemons of the previous version accept the signature.
-    all["headers"] = base::to_base64url(base::sha256(r.headers));
+    all["headers"] = base::to_base64url(base::sha256(request.headers));
     const auto payload = base::to_base64url(all.dump());
-    return payload + "." + base::to_base64url(signature_of(token, payload, r));
+    return payload + "." + base::to_base64url(signature_of(token, payload, request));
 }
 
 std::optional<caller> read_caller(
-    const base::secret& token, const signed_request& r, std::string_view header, base::time_point now)
+    const base::secret& token, const signed_request& request, std::string_view header, base::time_point now)
 {
     const auto dot = header.find('.');
     if (dot == header.npos || token.empty())
         return std::nullopt;
     const auto payload = header.substr(0, dot);
     if (!base::equal_in_constant_time(
-            header.substr(dot + 1), base::to_base64url(signature_of(token, payload, r))))
+            header.substr(dot + 1), base::to_base64url(signature_of(token, payload, request))))
         return std::nullopt;
     // The signature proves that the gateway wrote this, but a gateway of another version may omit a field.
     try {
@@ -171,7 +171,7 @@ std::optional<caller> read_caller(
         const auto at = from_microseconds(all.at("at").get<std::int64_t>());
         if (now - at > signature_ttl || at - now > signature_ttl)
             return std::nullopt;
-        if (all.at("headers").get<std::string>() != base::to_base64url(base::sha256(r.headers)))
+        if (all.at("headers").get<std::string>() != base::to_base64url(base::sha256(request.headers)))
             return std::nullopt;
         caller out;
         out.signed_at = at;

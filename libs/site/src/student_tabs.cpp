@@ -13,11 +13,11 @@ void add_module_sections(student_tab& library, student_tab& catalog, std::string
     using slices::audience;
     for (const auto& page : student_pages(audience::anybody))
         catalog.sections.emplace(section_of(page.path));
-    for (const auto& s : slices::enabled_slices())
-        for (const auto& r : s.routes)
-            if (r.method == "GET" && (r.app || r.open_to == audience::students)) {
-                const bool is_shop = s.service == shop_service && r.open_to == audience::anybody;
-                (is_shop ? catalog : library).sections.emplace(section_of(r.path));
+    for (const auto& slice : slices::enabled_slices())
+        for (const auto& route : slice.routes)
+            if (route.method == "GET" && (route.app || route.open_to == audience::students)) {
+                const bool is_shop = slice.service == shop_service && route.open_to == audience::anybody;
+                (is_shop ? catalog : library).sections.emplace(section_of(route.path));
             }
     for (const auto& section : catalog.sections)
         library.sections.erase(section);

@@ -36,13 +36,13 @@ std::optional<civil_lookup> look_up_local_time(const time_input& typed)
 
 } // namespace
 
-time_input to_time_input(base::time_point t, const std::string& time_zone)
+time_input to_time_input(base::time_point time, const std::string& time_zone)
 {
     cctz::time_zone zone;
     cctz::load_time_zone(time_zone, &zone);
-    time_input out{cctz::format(local_time_format, t, zone), time_zone, {}};
+    time_input out{cctz::format(local_time_format, time, zone), time_zone, {}};
     if (const auto found = look_up_local_time(out); found && found->kind == civil_lookup::REPEATED)
-        out.repeat = t < found->trans ? "first" : "second";
+        out.repeat = time < found->trans ? "first" : "second";
     return out;
 }
 
@@ -62,18 +62,18 @@ base::time_point validate_time_input(const time_input& typed, const std::string&
     return typed.repeat == "second" ? found->post : found->pre;
 }
 
-base::time_point add_calendar_days(base::time_point t, int days, const std::string& time_zone)
+base::time_point add_calendar_days(base::time_point time, int days, const std::string& time_zone)
 {
     if (days == 0)
-        return t;
+        return time;
     cctz::time_zone zone;
     cctz::load_time_zone(time_zone, &zone);
-    const auto later = cctz::convert(t, zone) + std::chrono::seconds(std::chrono::days(days)).count();
+    const auto later = cctz::convert(time, zone) + std::chrono::seconds(std::chrono::days(days)).count();
     return cctz::convert(later, zone);
 }
 
 int calendar_days_until(
-    base::time_point t, const std::string& time_zone, const std::string& day, const std::string& field)
+    base::time_point time, const std::string& time_zone, const std::string& day, const std::string& field)
 {
     const auto midnight = look_up_local_time({day + "T00:00", "UTC", {}});
     if (!midnight)
@@ -81,7 +81,7 @@ int calendar_days_until(
     cctz::time_zone zone;
     cctz::load_time_zone(time_zone, &zone);
     return static_cast<int>(cctz::civil_day(cctz::convert(midnight->pre, cctz::utc_time_zone())) -
-                            cctz::civil_day(cctz::convert(t, zone)));
+                            cctz::civil_day(cctz::convert(time, zone)));
 }
 
 nlohmann::json time_choices(const texts::localizer& tr, const time_input& typed)

@@ -102,23 +102,23 @@ std::string scram_verifier(const std::string& password)
         base::to_base64(stored_key), base::to_base64(server_key));
 }
 
-void create_or_alter(transaction& tx, const role_setting& r, const slice& s, bool superuser)
+void create_or_alter(transaction& tx, const role_setting& login, const slice& declared, bool superuser)
 {
-    const auto known = tx.exec(find_role, r.role);
+    const auto known = tx.exec(find_role, login.role);
     if (!known.empty() && (db::get<bool>(known[0], "powerful") || db::get<bool>(known[0], "self")))
         throw std::runtime_error(fmt::format(
             "role {} of {} has too many privileges for a daemon (superuser, createrole, createdb or database "
             "owner): use another role",
-            r.role, r.service));
+            login.role, login.service));
     if (!known.empty() && !db::get<bool>(known[0], "may_alter"))
         return; // it was made for us, and only gets its privileges
     if (known.empty())
-        tx.exec_script(fmt::format("create role {} login", quote_identifier(r.role)));
+        tx.exec_script(fmt::format("create role {} login", quote_identifier(login.role)));
     else if (!db::get<bool>(known[0], "rolcanlogin"))
-        tx.exec_script(fmt::format("alter role {} login", quote_identifier(r.role)));
-    if (!r.password.empty())
-        tx.exec_script(fmt::format("alter role {} password {}", quote_identifier(r.role),
-            quote_literal(scram_verifier(r.password))));
+        tx.exec_script(fmt::format("alter role {} login", quote_identifier(login.role)));
+    if (!login.password.empty())
+        tx.exec_script(fmt::format("alter role {} password {}", quote_identifier(login.role),
+            quote_literal(scram_verifier(login.password))));
 
     // An open snapshot blocks vacuum, and a relay that must skip dead rows slows down by half. So limit every
     // daemon's transactions on the role, whatever the daemon's own settings say.
@@ -126,16 +126,16 @@ void create_or_alter(transaction& tx, const role_setting& r, const slice& s, boo
     alter role {0} set statement_timeout = '60s';
     alter role {0} set idle_in_transaction_session_timeout = '60s';
     alter role {0} set search_path = {1})",
-        quote_identifier(r.role), s.search_path()));
+        quote_identifier(login.role), declared.search_path()));
     if (superuser)
-        tx.exec_script(fmt::format("alter role {} set lc_messages = 'C'", quote_identifier(r.role)));
+        tx.exec_script(fmt::format("alter role {} set lc_messages = 'C'", quote_identifier(login.role)));
 }
 
-void revoke_memberships(transaction& tx, const role_setting& r)
+void revoke_memberships(transaction& tx, const role_setting& login)
 {
-    for (const auto& row : tx.exec(find_memberships, r.role))
+    for (const auto& row : tx.exec(find_memberships, login.role))
         tx.exec_script(fmt::format("revoke {} from {}",
-            quote_identifier(db::get<std::string>(row, "rolname")), quote_identifier(r.role)));
+            quote_identifier(db::get<std::string>(row, "rolname")), quote_identifier(login.role)));
 }
 
 // Revokes all privileges of the roles on our objects. Runs in the same transaction as the grants below, so
@@ -153,9 +153,9 @@ void revoke_all(transaction& tx, const std::vector<role_setting>& roles, const s
     tx.exec_script(fmt::format("revoke all on database {} from {}", quote_identifier(database), names));
 }
 
-void grant_own_schemas(transaction& tx, const std::string& role, const slice& s)
+void grant_own_schemas(transaction& tx, const std::string& role, const slice& declared)
 {
-    for (const auto& schema : s.schemas) {
+    for (const auto& schema : declared.schemas) {
         const auto relations = tx.exec(find_relations, schema);
         if (relations.empty())
             continue; // not migrated: nothing to grant, and perhaps no such schema
@@ -170,8 +170,8 @@ void grant_own_schemas(transaction& tx, const std::string& role, const slice& s)
                 rights = "usage, select";
             else if (kind == "v" || kind == "m" || relation == "schema_migrations")
                 rights = "select";
-            else if (std::find(s.append_only.begin(), s.append_only.end(), schema + "." + relation) !=
-                     s.append_only.end())
+            else if (std::find(declared.append_only.begin(), declared.append_only.end(),
+                         schema + "." + relation) != declared.append_only.end())
                 rights = "select, insert";
             tx.exec_script(fmt::format("grant {} on {}{}.{} to {}", rights, kind == "S" ? "sequence " : "",
                 quote_identifier(schema), quote_identifier(relation), quote_identifier(role)));
@@ -179,14 +179,14 @@ void grant_own_schemas(transaction& tx, const std::string& role, const slice& s)
     }
 }
 
-void grant_reads(transaction& tx, const std::string& role, const slice& s)
+void grant_reads(transaction& tx, const std::string& role, const slice& declared)
 {
-    for (const auto& view : s.reads) {
+    for (const auto& view : declared.reads) {
         const auto dot = view.find('.');
         const auto schema = view.substr(0, dot), relation = view.substr(dot + 1);
         if (!db::get<bool>(tx.exec(find_view, schema, relation)[0], "there")) {
             // The slice that owns the view may be installed later; libs/slices' own tests require all views.
-            log::warning("a declared view does not exist", {{"service", s.service}, {"view", view}});
+            log::warning("a declared view does not exist", {{"service", declared.service}, {"view", view}});
             continue;
         }
         tx.exec_script(fmt::format("grant usage on schema {0} to {2}; grant select on {0}.{1} to {2}",
@@ -210,12 +210,12 @@ void apply_roles_once(db::session& owner, const std::vector<role_setting>& roles
             revoke_memberships(tx, r);
         }
         revoke_all(tx, roles, database);
-        for (const auto& r : roles) {
-            const auto& s = find(r.service);
-            tx.exec_script(fmt::format(
-                "grant connect on database {} to {}", quote_identifier(database), quote_identifier(r.role)));
-            grant_own_schemas(tx, r.role, s);
-            grant_reads(tx, r.role, s);
+        for (const auto& login : roles) {
+            const auto& declared = find(login.service);
+            tx.exec_script(fmt::format("grant connect on database {} to {}", quote_identifier(database),
+                quote_identifier(login.role)));
+            grant_own_schemas(tx, login.role, declared);
+            grant_reads(tx, login.role, declared);
         }
     });
 }

@@ -59,29 +59,29 @@ std::vector<embedded_file> files_below(const std::string& folder)
     return out;
 }
 
-void add_migrations(slice& s, const migration_folder& folder)
+void add_migrations(slice& declared, const migration_folder& folder)
 {
-    const auto add = [&](const std::string& schema, const embedded_file& f) {
-        s.migrations.push_back(
-            {schema, fmt::format("{}{}", folder.name_prefix, f.path), std::string(f.content)});
+    const auto add = [&](const std::string& schema, const embedded_file& file) {
+        declared.migrations.push_back(
+            {schema, fmt::format("{}{}", folder.name_prefix, file.path), std::string(file.content)});
     };
     for (const auto& f : files_below(fmt::format("libs/slices/{}/", folder.name)))
-        add(s.schemas.front(), f);
-    const auto root = fmt::format("{}{}/{}/", services_folder, s.service, folder.name);
+        add(declared.schemas.front(), f);
+    const auto root = fmt::format("{}{}/{}/", services_folder, declared.service, folder.name);
     for (const auto& f : files_below(root))
-        if (std::ranges::count(s.schemas, f.path.substr(0, f.path.find('/'))) == 0)
+        if (std::ranges::count(declared.schemas, f.path.substr(0, f.path.find('/'))) == 0)
             throw_invalid(root + std::string(f.path), "the service does not declare this schema");
-    for (const auto& schema : s.schemas) {
+    for (const auto& schema : declared.schemas) {
         std::set<std::string_view> numbers;
-        for (const auto& f : files_below(root + schema + "/")) {
-            const auto where = fmt::format("{}{}/{}", root, schema, f.path);
-            require_format(where, "file name", std::string(f.path), folder.file_form);
-            const auto number = f.path.substr(0, f.path.find('_'));
+        for (const auto& file : files_below(root + schema + "/")) {
+            const auto where = fmt::format("{}{}/{}", root, schema, file.path);
+            require_format(where, "file name", std::string(file.path), folder.file_form);
+            const auto number = file.path.substr(0, file.path.find('_'));
             if (consists_of(number, "0"))
                 throw_invalid(where, "the number 0 is reserved for the built-in migrations");
             if (!numbers.insert(number).second)
                 throw_invalid(where, "another migration has the same number");
-            add(schema, f);
+            add(schema, file);
         }
     }
 }
@@ -100,12 +100,12 @@ void unbind_work_of(const slice& disabled, std::vector<slice>& others)
 std::vector<slice> read_slices(const module_set* modules)
 {
     std::vector<slice> out, disabled;
-    for (const auto& f : embedded_files()) {
-        const auto parts = split_declaration(f.path, "/slice.json");
-        if (!parts || !f.path.starts_with(services_folder))
+    for (const auto& file : embedded_files()) {
+        const auto parts = split_declaration(file.path, "/slice.json");
+        if (!parts || !file.path.starts_with(services_folder))
             continue;
-        auto one = read_slice(std::string(f.path), std::string(parts->first.substr(services_folder.size())),
-            f.content, modules);
+        auto one = read_slice(std::string(file.path),
+            std::string(parts->first.substr(services_folder.size())), file.content, modules);
         if (one.is_module && modules != nullptr && !modules->contains(one.service)) {
             disabled.push_back(std::move(one));
             continue;
@@ -189,10 +189,10 @@ const slice& find(const std::string& service)
     throw std::logic_error("no service '" + service + "' has a slice.json in this build");
 }
 
-amqp::topology topology_of(const slice& s)
+amqp::topology topology_of(const slice& declared)
 {
     amqp::topology out;
-    out.queues = s.queues;
+    out.queues = declared.queues;
     return out;
 }
 

@@ -27,10 +27,10 @@ constexpr db::statement select_relation{"slices.select_relation", "select where 
 constexpr db::statement select_filled_point{
     "slices.select_filled_point", "select where obj_description(to_regclass($1), 'pg_class') is not null"};
 
-std::vector<std::string> data_tables(db::transaction& tx, const slice& s)
+std::vector<std::string> data_tables(db::transaction& tx, const slice& declared)
 {
     return db::get<std::vector<std::string>>(
-        tx.exec(select_data_tables, s.schemas, s.disposable, s.in_use)[0], "names");
+        tx.exec(select_data_tables, declared.schemas, declared.disposable, declared.in_use)[0], "names");
 }
 
 module_set installed_but_disabled(db::transaction& tx)
@@ -89,9 +89,9 @@ module_set installed_modules(db::transaction& tx)
     return out;
 }
 
-std::vector<std::string> tables_with_data(db::transaction& tx, const slice& s)
+std::vector<std::string> tables_with_data(db::transaction& tx, const slice& declared)
 {
-    auto out = data_tables(tx, s);
+    auto out = data_tables(tx, declared);
     std::erase_if(out, [&](const std::string& table) {
         const auto sql = fmt::format("select from {} limit 1", table);
         return tx.exec(db::statement{"slices.any_row", sql, db::plan_each_call}).empty();

@@ -38,29 +38,29 @@ struct tally
 
 // An updated row may move to any page; if the scan meets it again there, it is already re-encrypted.
 tally reencrypt_pages(
-    db::transaction& tx, const encrypted_column& c, const base::keyring& keys, std::int64_t first)
+    db::transaction& tx, const encrypted_column& column, const base::keyring& keys, std::int64_t first)
 {
     const auto mark = keys.current_key_prefix();
     const auto select = fmt::format(
         "select ctid::text as place, concat_ws('/', {0}) as row, {1} as box from {2} where ctid >= $1::tid"
         " and ctid < $2::tid and octet_length({1}) > 0 and substring({1} from 1 for {3}) <> $3::bytea"
         " for update skip locked",
-        fmt::join(c.row, ", "), c.column, c.table, mark.size());
+        fmt::join(column.row, ", "), column.column, column.table, mark.size());
     const auto update =
         fmt::format("update {0} t set {1} = n.box from unnest($1::tid[], $2::bytea[]) as n (place, box)"
                     " where t.ctid = n.place",
-            c.table, c.column);
+            column.table, column.column);
     tally out;
     std::vector<std::string> positions, boxes;
-    for (const auto& r :
+    for (const auto& stored :
         tx.exec({"slices.select_old_boxes", select, db::plan_each_call}, fmt::format("({},0)", first),
             fmt::format("({},0)", first + pages_at_once), db::bytea_param(mark)))
     {
-        const auto row = db::get<std::string>(r, "row");
-        const base::encryption_context owner{c.table, c.column, row};
-        const auto plain = keys.decrypt(owner, db::get_bytes(r, "box"));
+        const auto row = db::get<std::string>(stored, "row");
+        const base::encryption_context owner{column.table, column.column, row};
+        const auto plain = keys.decrypt(owner, db::get_bytes(stored, "box"));
         if (plain.has_value()) {
-            positions.push_back(db::get<std::string>(r, "place"));
+            positions.push_back(db::get<std::string>(stored, "place"));
             boxes.push_back(keys.encrypt(owner, *plain));
         }
         else {
@@ -71,15 +71,15 @@ tally reencrypt_pages(
         tx.exec(
             {"slices.seal_boxes_anew", update, db::plan_each_call}, positions, db::bytea_array_param(boxes));
     out.reencrypted = static_cast<std::int64_t>(positions.size());
-    out.pages = db::get<std::int64_t>(tx.exec(count_pages, c.table)[0], "pages");
+    out.pages = db::get<std::int64_t>(tx.exec(count_pages, column.table)[0], "pages");
     return out;
 }
 
 } // namespace
 
-async::task<void> load_lookup_key(db::pool& db, const slice& s, base::keyring& keys)
+async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::keyring& keys)
 {
-    const auto table = s.schemas.front() + ".lookup_key";
+    const auto table = declared.schemas.front() + ".lookup_key";
     const base::encryption_context owner{table, "key_ciphertext", "t"};
     const auto fresh = keys.encrypt(owner, base::secret(base::random_bytes(32)));
     const auto known = keys.encrypt(owner, keys.lookup_key());
@@ -96,14 +96,14 @@ async::task<void> load_lookup_key(db::pool& db, const slice& s, base::keyring& k
     keys.set_lookup_key(std::move(*key));
 }
 
-async::task<void> reencrypt_columns(db::pool& db, const slice& s, const base::keyring& keys)
+async::task<void> reencrypt_columns(db::pool& db, const slice& declared, const base::keyring& keys)
 {
     tally all;
-    for (const auto& c : s.boxes) {
+    for (const auto& column : declared.boxes) {
         tally one;
         for (std::int64_t page = 0; page == 0 || page < one.pages; page += pages_at_once) {
-            one =
-                co_await db.transact([&](db::transaction& tx) { return reencrypt_pages(tx, c, keys, page); });
+            one = co_await db.transact(
+                [&](db::transaction& tx) { return reencrypt_pages(tx, column, keys, page); });
             all.reencrypted += one.reencrypted;
             all.undecryptable += one.undecryptable;
         }

@@ -25,11 +25,11 @@ bool is_snake_case_name(std::string_view text)
 }
 
 void require_format(
-    const std::string& where, const std::string& member, const std::string& text, const text_format& f)
+    const std::string& where, const std::string& member, const std::string& text, const text_format& format)
 {
-    if (!f.matches(text))
+    if (!format.matches(text))
         throw_invalid(
-            where, fmt::format("{} '{}' must have the same format as '{}'", member, text, f.example));
+            where, fmt::format("{} '{}' must have the same format as '{}'", member, text, format.example));
 }
 
 object_reader::object_reader(std::string file, std::string at, const nlohmann::json& object)
@@ -67,7 +67,7 @@ bool object_reader::has(const char* name) const
     return find(name) != nullptr;
 }
 
-std::string object_reader::text(const char* name, const text_format& f) const
+std::string object_reader::text(const char* name, const text_format& format) const
 {
     const auto* const found = find(name);
     if (!found)
@@ -75,11 +75,11 @@ std::string object_reader::text(const char* name, const text_format& f) const
     if (!found->is_string())
         throw_invalid(name, "must be a string");
     auto out = found->get<std::string>();
-    require_format(file_, path_of(name), out, f);
+    require_format(file_, path_of(name), out, format);
     return out;
 }
 
-std::vector<std::string> object_reader::texts(const char* name, const text_format& f) const
+std::vector<std::string> object_reader::texts(const char* name, const text_format& format) const
 {
     std::vector<std::string> out;
     const auto* const found = find(name);
@@ -92,7 +92,7 @@ std::vector<std::string> object_reader::texts(const char* name, const text_forma
         if (!one.is_string())
             throw_invalid(name, "must be a list of strings");
         out.push_back(one.get<std::string>());
-        require_format(file_, path_of(name), out.back(), f);
+        require_format(file_, path_of(name), out.back(), format);
         if (!seen.insert(out.back()).second)
             throw_invalid(name, "names '" + out.back() + "' twice");
     }
@@ -129,14 +129,14 @@ void object_reader::for_each_object(
         read(object_reader(file_, fmt::format("{}[{}]", path_of(name), i), (*found)[i]));
 }
 
-void object_reader::for_each_key(const char* name, const text_format& f,
+void object_reader::for_each_key(const char* name, const text_format& format,
     const std::function<void(const object_reader&, const char*)>& read) const
 {
     if (!has(name))
         return;
     const auto inner = object(name);
     for (const auto& item : inner.object_.items()) {
-        require_format(file_, path_of(name), item.key(), f);
+        require_format(file_, path_of(name), item.key(), format);
         read(inner, item.key().c_str());
     }
 }

@@ -26,7 +26,7 @@ bool is_snake_case_name(std::string_view text);
 bool consists_of(std::string_view text, std::string_view allowed); // false for an empty text
 
 void require_format(
-    const std::string& where, const std::string& member, const std::string& text, const text_format& f);
+    const std::string& where, const std::string& member, const std::string& text, const text_format& format);
 
 // One JSON object of the file, while it is being read.
 class object_reader
@@ -40,14 +40,14 @@ public:
 
     bool has(const char* name) const;
     std::string text(
-        const char* name, const text_format& f) const; // required; the members below are optional
-    std::vector<std::string> texts(const char* name, const text_format& f) const;
+        const char* name, const text_format& format) const; // required; the members below are optional
+    std::vector<std::string> texts(const char* name, const text_format& format) const;
     int number(const char* name, int fallback) const; // 1 or more
     bool flag(const char* name) const;
     // Each object of a list.
     void for_each_object(const char* name, const std::function<void(const object_reader&)>& read) const;
     // Each key of an object whose keys are data. `read` gets that object and the key.
-    void for_each_key(const char* name, const text_format& f,
+    void for_each_key(const char* name, const text_format& format,
         const std::function<void(const object_reader&, const char*)>& read) const;
     object_reader object(const char* name) const; // required
 

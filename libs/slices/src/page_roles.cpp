@@ -6,10 +6,10 @@ namespace coursegate::slices {
 
 role_page find_page_by_role(page_role role)
 {
-    for (const auto& s : enabled_slices())
-        for (const auto& r : s.routes)
+    for (const auto& declared : enabled_slices())
+        for (const auto& r : declared.routes)
             if (r.role == role && r.path.find('{') == std::string::npos)
-                return {s.service, r.path};
+                return {declared.service, r.path};
     return {};
 }
 

@@ -26,9 +26,9 @@ std::string_view next_segment(std::string_view& path)
 
 } // namespace
 
-std::string_view to_string(audience a)
+std::string_view to_string(audience value)
 {
-    return audiences.at(static_cast<std::size_t>(a));
+    return audiences.at(static_cast<std::size_t>(value));
 }
 
 std::optional<audience> parse_audience(std::string_view name)

@@ -98,30 +98,30 @@ bool has(const std::vector<std::string>& all, std::string_view one)
     return std::find(all.begin(), all.end(), one) != all.end();
 }
 
-std::string slice_json_path(const slice& s)
+std::string slice_json_path(const slice& declared)
 {
-    return "services/" + s.service + "/slice.json";
+    return "services/" + declared.service + "/slice.json";
 }
 
-amqp::queue read_queue(const object_reader& m, const std::string& service)
+amqp::queue read_queue(const object_reader& reader, const std::string& service)
 {
-    m.reject_unknown({"name", "bindings", "prefetch", "max_attempts", "uses_inbox"});
+    reader.reject_unknown({"name", "bindings", "prefetch", "max_attempts", "uses_inbox"});
     amqp::queue out;
-    out.name = m.text("name", service_form);
+    out.name = reader.text("name", service_form);
     if (!out.name.starts_with(service + "."))
-        m.throw_invalid("name", fmt::format("'{}' does not begin with '{}.'", out.name, service));
-    out.bindings = m.texts("bindings", binding_form);
+        reader.throw_invalid("name", fmt::format("'{}' does not begin with '{}.'", out.name, service));
+    out.bindings = reader.texts("bindings", binding_form);
     if (has(out.bindings, every_event) && out.bindings.size() > 1)
-        m.throw_invalid("bindings", "must not combine '*' with other bindings");
-    out.prefetch = m.number("prefetch", out.prefetch);
-    out.max_attempts = m.number("max_attempts", out.max_attempts);
-    out.uses_inbox = m.flag("uses_inbox");
+        reader.throw_invalid("bindings", "must not combine '*' with other bindings");
+    out.prefetch = reader.number("prefetch", out.prefetch);
+    out.max_attempts = reader.number("max_attempts", out.max_attempts);
+    out.uses_inbox = reader.flag("uses_inbox");
     return out;
 }
 
-audience read_audience(const object_reader& m)
+audience read_audience(const object_reader& reader)
 {
-    return *parse_audience(m.text("for", audience_form));
+    return *parse_audience(reader.text("for", audience_form));
 }
 
 constexpr text_format right_form{
@@ -132,44 +132,44 @@ constexpr text_format use_form{"camera", [](std::string_view name) {
                                           name == "wasm";
                                }};
 
-route read_route(const object_reader& m)
+route read_route(const object_reader& reader)
 {
-    m.reject_unknown(
+    reader.reject_unknown(
         {"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh", "needs", "uses", "role"});
     route out;
-    out.method = m.text("method", method_form);
-    out.path = m.text("path", path_form);
-    out.open_to = read_audience(m);
+    out.method = reader.text("method", method_form);
+    out.path = reader.text("path", path_form);
+    out.open_to = read_audience(reader);
     const bool is_api =
         out.path.starts_with("/v1/") || (out.path.starts_with("/api/") && out.open_to != audience::providers);
     if (is_api != (out.open_to == audience::tools))
-        m.throw_invalid("for", "must be 'tools' if and only if the path is under /v1 or /api");
-    if (m.has("scope")) {
-        out.scope = m.text("scope", scope_form);
+        reader.throw_invalid("for", "must be 'tools' if and only if the path is under /v1 or /api");
+    if (reader.has("scope")) {
+        out.scope = reader.text("scope", scope_form);
         if (!is_api)
-            m.throw_invalid("scope", "is allowed only on API routes");
+            reader.throw_invalid("scope", "is allowed only on API routes");
     }
-    out.body_limit = static_cast<std::size_t>(m.number("body_limit", 0));
+    out.body_limit = static_cast<std::size_t>(reader.number("body_limit", 0));
     if (out.body_limit > 0 && out.method == "GET")
-        m.throw_invalid("body_limit", "requires a method with a request body");
-    out.waits = m.flag("waits");
+        reader.throw_invalid("body_limit", "requires a method with a request body");
+    out.waits = reader.flag("waits");
     if (out.waits && !is_api)
-        m.throw_invalid("waits", "is allowed only on routes for 'tools'");
-    out.app = m.flag("app");
+        reader.throw_invalid("waits", "is allowed only on routes for 'tools'");
+    out.app = reader.flag("app");
     const bool is_students = out.open_to == audience::students || out.open_to == audience::anybody;
     if (out.app && (!is_students || (out.method != "GET" && out.method != "POST")))
-        m.throw_invalid("app", "is allowed only on GET and POST routes for 'students' or 'anybody'");
-    if (m.has("role"))
-        out.role = *base::find_enum<page_role>(m.text("role", page_role_form));
-    out.fresh = m.flag("fresh");
+        reader.throw_invalid("app", "is allowed only on GET and POST routes for 'students' or 'anybody'");
+    if (reader.has("role"))
+        out.role = *base::find_enum<page_role>(reader.text("role", page_role_form));
+    out.fresh = reader.flag("fresh");
     if (out.fresh && (out.open_to == audience::anybody || out.open_to == audience::providers || is_api))
-        m.throw_invalid("fresh", "is allowed only on routes that require sign-in");
-    if (m.has("needs")) {
-        out.needs = *parse_right(m.text("needs", right_form));
+        reader.throw_invalid("fresh", "is allowed only on routes that require sign-in");
+    if (reader.has("needs")) {
+        out.needs = *parse_right(reader.text("needs", right_form));
         if (out.open_to != audience::staff && out.open_to != audience::authors && !is_api)
-            m.throw_invalid("needs", "is allowed only on routes for 'staff', 'authors' or 'tools'");
+            reader.throw_invalid("needs", "is allowed only on routes for 'staff', 'authors' or 'tools'");
     }
-    const auto uses = m.texts("uses", use_form);
+    const auto uses = reader.texts("uses", use_form);
     out.uses_camera = has(uses, "camera");
     out.uses_microphone = has(uses, "microphone");
     out.uses_video = has(uses, "video");
@@ -177,124 +177,128 @@ route read_route(const object_reader& m)
     const bool suits_app =
         !out.uses_camera && !out.uses_microphone && !out.uses_wasm; // its shell allows video
     if (!uses.empty() && (is_api || (out.app && !suits_app) || out.open_to == audience::providers))
-        m.throw_invalid("uses", "is allowed only on pages outside the Mini App");
+        reader.throw_invalid("uses", "is allowed only on pages outside the Mini App");
     return out;
 }
 
-api_call read_api_call(const object_reader& m, const slice& owner)
+api_call read_api_call(const object_reader& reader, const slice& owner)
 {
-    m.reject_unknown({"method", "path", "as"});
-    api_call out{m.text("method", method_form), m.text("path", path_form)};
+    reader.reject_unknown({"method", "path", "as"});
+    api_call out{reader.text("method", method_form), reader.text("path", path_form)};
     if (!out.path.starts_with("/v1/"))
-        m.throw_invalid("path", "must be under /v1");
+        reader.throw_invalid("path", "must be under /v1");
     const auto is_same = [&](const api_call& call) {
         return call.method == out.method && call.path == out.path;
     };
     if (std::any_of(owner.calls.begin(), owner.calls.end(), is_same))
-        m.throw_invalid("path", fmt::format("'{}' is declared twice", out.path));
-    if (const auto as = m.text("as", acting_form); as != "itself")
+        reader.throw_invalid("path", fmt::format("'{}' is declared twice", out.path));
+    if (const auto as = reader.text("as", acting_form); as != "itself")
         out.as = as == "staff" ? acting_as::staff : acting_as::student;
     if (out.as != acting_as::itself && owner.acts_for == represented::nobody)
-        m.throw_invalid("as", "requires 'acts_for': the users that the daemon may act on behalf of");
+        reader.throw_invalid("as", "requires 'acts_for': the users that the daemon may act on behalf of");
     return out;
 }
 
-std::string read_own_view(const object_reader& m, const char* member, const slice& owner)
+std::string read_own_view(const object_reader& reader, const char* member, const slice& owner)
 {
-    auto out = m.text(member, view_form);
+    auto out = reader.text(member, view_form);
     if (!has(owner.schemas, schema_of(out)))
-        m.throw_invalid(member, "names '" + out + "', which belongs to another slice");
+        reader.throw_invalid(member, "names '" + out + "', which belongs to another slice");
     return out;
 }
 
-void read_navigation(const object_reader& m, slice& out)
+void read_navigation(const object_reader& reader, slice& out)
 {
-    m.reject_unknown({"path", "title", "for", "location", "only_with"});
-    navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m)};
-    if (m.has("location"))
-        one.place = *base::find_enum<menu_location>(m.text("location", location_form));
+    reader.reject_unknown({"path", "title", "for", "location", "only_with"});
+    navigation_entry one{
+        reader.text("path", path_form), reader.text("title", title_form), read_audience(reader)};
+    if (reader.has("location"))
+        one.place = *base::find_enum<menu_location>(reader.text("location", location_form));
     if (one.place == menu_location::course &&
         std::ranges::count(out.navigation, one.place, &navigation_entry::place) > 0)
-        m.throw_invalid("location", "must not be 'course' again: a module may add only one tab to a course");
-    if (m.has("only_with")) {
-        one.only_with = m.text("only_with", name_form);
+        reader.throw_invalid(
+            "location", "must not be 'course' again: a module may add only one tab to a course");
+    if (reader.has("only_with")) {
+        one.only_with = reader.text("only_with", name_form);
         if (one.place != menu_location::health)
-            m.throw_invalid("only_with", "is allowed only on entries whose location is 'health'");
+            reader.throw_invalid("only_with", "is allowed only on entries whose location is 'health'");
     }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
     if (target == out.routes.end())
-        m.throw_invalid("path", fmt::format("'{}' is not one of its GET routes", one.path));
+        reader.throw_invalid("path", fmt::format("'{}' is not one of its GET routes", one.path));
     one.needs = target->needs;
     if (one.open_to == audience::tools || one.open_to == audience::providers)
-        m.throw_invalid("for", "must not be 'tools' or 'providers'");
+        reader.throw_invalid("for", "must not be 'tools' or 'providers'");
     out.navigation.push_back(std::move(one));
 }
 
-api_scope read_scope(const object_reader& m)
+api_scope read_scope(const object_reader& reader)
 {
-    m.reject_unknown({"name", "title", "for"});
-    api_scope out{m.text("name", scope_form), m.text("title", title_form), read_audience(m)};
+    reader.reject_unknown({"name", "title", "for"});
+    api_scope out{reader.text("name", scope_form), reader.text("title", title_form), read_audience(reader)};
     if (out.open_to != audience::students && out.open_to != audience::staff)
-        m.throw_invalid("for", "must be 'students' or 'staff': who may have such a key");
+        reader.throw_invalid("for", "must be 'students' or 'staff': who may have such a key");
     return out;
 }
 
-fault_kind read_fault_kind(const object_reader& m)
+fault_kind read_fault_kind(const object_reader& reader)
 {
-    m.reject_unknown({"kind", "for", "says", "says_of_student", "extent", "advice", "page", "link", "runbook",
-        "command", "critical", "notice"});
-    const auto optional = [&m](const char* name) { return m.has(name) ? m.text(name, title_form) : ""; };
-    fault_kind out{m.text("kind", name_form), m.texts("for", reader_form), m.texts("says", title_form),
-        optional("says_of_student"), m.texts("extent", title_form), m.text("advice", title_form),
-        m.text("page", page_form), m.text("link", title_form), optional("runbook"), optional("command"),
-        m.flag("critical"), m.flag("notice")};
+    reader.reject_unknown({"kind", "for", "says", "says_of_student", "extent", "advice", "page", "link",
+        "runbook", "command", "critical", "notice"});
+    const auto optional = [&reader](const char* name) {
+        return reader.has(name) ? reader.text(name, title_form) : "";
+    };
+    fault_kind out{reader.text("kind", name_form), reader.texts("for", reader_form),
+        reader.texts("says", title_form), optional("says_of_student"), reader.texts("extent", title_form),
+        reader.text("advice", title_form), reader.text("page", page_form), reader.text("link", title_form),
+        optional("runbook"), optional("command"), reader.flag("critical"), reader.flag("notice")};
     if (out.readers.empty())
-        m.throw_invalid("for", "must list at least one role");
+        reader.throw_invalid("for", "must list at least one role");
     if (out.says.empty() || out.says.size() > 2)
-        m.throw_invalid("says", "must be one string, or a singular and a plural form");
+        reader.throw_invalid("says", "must be one string, or a singular and a plural form");
     if (out.runbook.empty() == has(out.readers, "operator"))
-        m.throw_invalid("runbook", "must be set if and only if 'for' includes 'operator'");
+        reader.throw_invalid("runbook", "must be set if and only if 'for' includes 'operator'");
     return out;
 }
 
-today_line read_today_line(const object_reader& m)
+today_line read_today_line(const object_reader& reader)
 {
-    m.reject_unknown({"kind", "says", "link", "for", "needs", "news", "critical"});
-    today_line out{
-        m.text("kind", name_form), m.texts("says", title_form), m.text("link", title_form), read_audience(m)};
+    reader.reject_unknown({"kind", "says", "link", "for", "needs", "news", "critical"});
+    today_line out{reader.text("kind", name_form), reader.texts("says", title_form),
+        reader.text("link", title_form), read_audience(reader)};
     if (out.says.size() != 2)
-        m.throw_invalid("says", "must be a singular and a plural form");
+        reader.throw_invalid("says", "must be a singular and a plural form");
     if (out.open_to != audience::staff && out.open_to != audience::authors)
-        m.throw_invalid("for", "must be 'staff' or 'authors'");
-    if (m.has("needs"))
-        out.needs = *parse_right(m.text("needs", needs_form));
-    out.is_news = m.flag("news");
-    out.is_critical = m.flag("critical");
+        reader.throw_invalid("for", "must be 'staff' or 'authors'");
+    if (reader.has("needs"))
+        out.needs = *parse_right(reader.text("needs", needs_form));
+    out.is_news = reader.flag("news");
+    out.is_critical = reader.flag("critical");
     return out;
 }
 
-void read_row_kinds(const object_reader& m, slice& out)
+void read_row_kinds(const object_reader& reader, slice& out)
 {
-    m.for_each_key("row_kinds", view_form, [&](const object_reader& points, const char* point) {
+    reader.for_each_key("row_kinds", view_form, [&](const object_reader& points, const char* point) {
         if (!out.extends(point))
             points.throw_invalid(point, "is not a point that this slice extends");
-        points.for_each_object(point, [&](const object_reader& k) {
-            k.reject_unknown({"kind", "title", "needs"});
-            out.row_kinds.push_back({point, k.text("kind", name_form), k.text("title", title_form),
-                *parse_right(k.text("needs", needs_form))});
+        points.for_each_object(point, [&](const object_reader& kind_reader) {
+            kind_reader.reject_unknown({"kind", "title", "needs"});
+            out.row_kinds.push_back({point, kind_reader.text("kind", name_form),
+                kind_reader.text("title", title_form), *parse_right(kind_reader.text("needs", needs_form))});
         });
     });
 }
 
-encrypted_column read_encrypted_column(const object_reader& m, const slice& owner)
+encrypted_column read_encrypted_column(const object_reader& reader, const slice& owner)
 {
-    m.reject_unknown({"column", "row"});
-    const auto name = m.text("column", column_form);
+    reader.reject_unknown({"column", "row"});
+    const auto name = reader.text("column", column_form);
     if (!has(owner.schemas, schema_of(name)))
-        m.throw_invalid("column", "names '" + name + "', which belongs to another slice");
+        reader.throw_invalid("column", "names '" + name + "', which belongs to another slice");
     const auto dot = name.rfind('.');
-    return {name.substr(0, dot), name.substr(dot + 1), m.texts("row", name_form)};
+    return {name.substr(0, dot), name.substr(dot + 1), reader.texts("row", name_form)};
 }
 
 // The encrypted columns of the tables that every slice has.
@@ -305,110 +309,114 @@ std::vector<encrypted_column> builtin_encrypted_columns(const std::string& schem
         {schema + ".lookup_key", "key_ciphertext", {"is_singleton"}}};
 }
 
-bool subscribes_to(const slice& s, std::string_view key)
+bool subscribes_to(const slice& declared, std::string_view key)
 {
-    return std::any_of(
-        s.queues.begin(), s.queues.end(), [&](const amqp::queue& q) { return has(q.bindings, key); });
+    return std::any_of(declared.queues.begin(), declared.queues.end(),
+        [&](const amqp::queue& q) { return has(q.bindings, key); });
 }
 
-extension_point read_extension_point(const object_reader& m, const slice& owner)
+extension_point read_extension_point(const object_reader& reader, const slice& owner)
 {
-    m.reject_unknown({"view", "summary", "columns", "optional_columns", "on_change"});
+    reader.reject_unknown({"view", "summary", "columns", "optional_columns", "on_change"});
     extension_point out;
-    out.view = read_own_view(m, "view", owner);
-    m.text("summary", title_form); // required, although only the documentation shows it
-    for (const auto& column : m.texts("columns", typed_column_form)) {
+    out.view = read_own_view(reader, "view", owner);
+    reader.text("summary", title_form); // required, although only the documentation shows it
+    for (const auto& column : reader.texts("columns", typed_column_form)) {
         const auto parts = split_once(column, " ");
         out.columns.push_back({std::string(parts.first), std::string(parts.second)});
     }
     if (out.columns.empty())
-        m.throw_invalid("columns", "must list at least one column");
-    for (const auto& column : m.texts("optional_columns", typed_column_form)) {
+        reader.throw_invalid("columns", "must list at least one column");
+    for (const auto& column : reader.texts("optional_columns", typed_column_form)) {
         const auto parts = split_once(column, " ");
         out.columns.push_back({std::string(parts.first), std::string(parts.second), true});
     }
-    if (m.has("on_change"))
-        out.on_change = m.text("on_change", table_form);
+    if (reader.has("on_change"))
+        out.on_change = reader.text("on_change", table_form);
     return out;
 }
 
-std::vector<std::string> read_own_tables(const object_reader& m, const char* member, const slice& owner)
+std::vector<std::string> read_own_tables(const object_reader& reader, const char* member, const slice& owner)
 {
-    auto out = m.texts(member, table_form);
+    auto out = reader.texts(member, table_form);
     for (const auto& table : out)
         if (!has(owner.schemas, schema_of(table)))
-            m.throw_invalid(member, "names '" + table + "', which belongs to another slice");
+            reader.throw_invalid(member, "names '" + table + "', which belongs to another slice");
     return out;
 }
 
 // What the slice owns in the database, including what the built-in migrations create.
-void read_storage(const object_reader& m, slice& out)
+void read_storage(const object_reader& reader, slice& out)
 {
-    out.schemas = m.texts("schemas", schema_form);
+    out.schemas = reader.texts("schemas", schema_form);
     if (out.schemas.empty())
-        m.throw_invalid("schemas", "must list at least one schema");
+        reader.throw_invalid("schemas", "must list at least one schema");
     const auto& first = out.schemas.front();
-    out.append_only = read_own_tables(m, "append_only", out);
-    out.in_use = read_own_tables(m, "in_use", out);
-    out.disposable = read_own_tables(m, "disposable", out);
+    out.append_only = read_own_tables(reader, "append_only", out);
+    out.in_use = read_own_tables(reader, "in_use", out);
+    out.disposable = read_own_tables(reader, "disposable", out);
     for (const auto* table : {"call_budgets", "call_holders", "inbox", "idempotency_keys", "leases",
              "lookup_key", "mail_bounces", "mail_queue"})
         out.disposable.push_back(first + "." + table);
     out.boxes = builtin_encrypted_columns(first);
-    m.for_each_object("encrypted_columns",
+    reader.for_each_object("encrypted_columns",
         [&](const object_reader& b) { out.boxes.push_back(read_encrypted_column(b, out)); });
-    m.for_each_object("extension_points",
+    reader.for_each_object("extension_points",
         [&](const object_reader& p) { out.extension_points.push_back(read_extension_point(p, out)); });
     out.extensions.push_back({out.service, first + ".v_handled", "accounts.v_handled_messages"});
     out.extensions.push_back({out.service, first + ".v_heartbeat", "accounts.v_heartbeats"});
 }
 
 // Appends the members that both a slice and its integrations may have.
-void read_connections(const object_reader& m, slice& out)
+void read_connections(const object_reader& reader, slice& out)
 {
-    for (const auto& view : m.texts("reads", view_form)) {
+    for (const auto& view : reader.texts("reads", view_form)) {
         if (has(out.schemas, schema_of(view)))
-            m.throw_invalid("reads", "must list only views of other slices, but '" + view + "' is its own");
+            reader.throw_invalid(
+                "reads", "must list only views of other slices, but '" + view + "' is its own");
         out.reads.push_back(view);
     }
-    for (const auto& key : m.texts("publishes", key_form))
+    for (const auto& key : reader.texts("publishes", key_form))
         out.publishes.push_back(key);
-    m.for_each_object(
+    reader.for_each_object(
         "queues", [&](const object_reader& q) { out.queues.push_back(read_queue(q, out.service)); });
-    for (const auto& key : m.texts("work_items", key_form)) {
+    for (const auto& key : reader.texts("work_items", key_form)) {
         if (!subscribes_to(out, key))
-            m.throw_invalid("work_items", "names '" + key + "', which none of its queues subscribes to");
+            reader.throw_invalid("work_items", "names '" + key + "', which none of its queues subscribes to");
         out.works.push_back(key);
     }
-    m.for_each_object("routes", [&](const object_reader& r) { out.routes.push_back(read_route(r)); });
-    m.for_each_object("navigation", [&](const object_reader& n) { read_navigation(n, out); });
-    m.for_each_object("calls", [&](const object_reader& c) { out.calls.push_back(read_api_call(c, out)); });
-    m.for_each_object(
+    reader.for_each_object("routes", [&](const object_reader& r) { out.routes.push_back(read_route(r)); });
+    reader.for_each_object("navigation", [&](const object_reader& n) { read_navigation(n, out); });
+    reader.for_each_object(
+        "calls", [&](const object_reader& c) { out.calls.push_back(read_api_call(c, out)); });
+    reader.for_each_object(
         "problem_kinds", [&](const object_reader& k) { out.problem_kinds.push_back(read_fault_kind(k)); });
-    m.for_each_key("extends", view_form, [&](const object_reader& views, const char* point) {
+    reader.for_each_key("extends", view_form, [&](const object_reader& views, const char* point) {
         out.extensions.push_back({out.service, read_own_view(views, point, out), point});
     });
 }
 
-void read_integrations(const object_reader& m, const module_set* modules, slice& out)
+void read_integrations(const object_reader& reader, const module_set* modules, slice& out)
 {
-    if (out.is_module && m.has("integrations"))
-        m.throw_invalid("integrations", "is allowed only in core slices");
-    m.for_each_key("integrations", service_form, [&](const object_reader& integrations, const char* with) {
-        const auto one = integrations.object(with);
-        one.reject_unknown({"reads", "publishes", "queues", "work_items", "routes", "navigation", "calls",
-            "problem_kinds", "extends"});
-        if (modules == nullptr || modules->contains(with))
-            read_connections(one, out);
-    });
+    if (out.is_module && reader.has("integrations"))
+        reader.throw_invalid("integrations", "is allowed only in core slices");
+    reader.for_each_key(
+        "integrations", service_form, [&](const object_reader& integrations, const char* with) {
+            const auto one = integrations.object(with);
+            one.reject_unknown({"reads", "publishes", "queues", "work_items", "routes", "navigation", "calls",
+                "problem_kinds", "extends"});
+            if (modules == nullptr || modules->contains(with))
+                read_connections(one, out);
+        });
 }
 
-void read_audits(const object_reader& m, slice& out)
+void read_audits(const object_reader& reader, slice& out)
 {
-    out.audits = m.texts("audits", action_form);
+    out.audits = reader.texts("audits", action_form);
     if (out.audits.empty() == has(out.publishes, "audit_entry_created.v1"))
-        m.throw_invalid("audits", "must be set if and only if the slice publishes 'audit_entry_created.v1'");
-    m.for_each_key("audit_labels", table_form, [&](const object_reader& labels, const char* action) {
+        reader.throw_invalid(
+            "audits", "must be set if and only if the slice publishes 'audit_entry_created.v1'");
+    reader.for_each_key("audit_labels", table_form, [&](const object_reader& labels, const char* action) {
         out.audit_labels.emplace(action, labels.text(action, title_form));
     });
 }
@@ -417,11 +425,11 @@ void read_audits(const object_reader& m, slice& out)
 class owners
 {
 public:
-    void claim_unique_name(const slice& s, const std::string& what, const std::string& name)
+    void claim_unique_name(const slice& declared, const std::string& what, const std::string& name)
     {
-        if (const auto [known, fresh] = by_name_.emplace(what + " '" + name + "'", s.service); !fresh)
-            throw_invalid(
-                slice_json_path(s), fmt::format("{} already belongs to {}", known->first, known->second));
+        if (const auto [known, fresh] = by_name_.emplace(what + " '" + name + "'", declared.service); !fresh)
+            throw_invalid(slice_json_path(declared),
+                fmt::format("{} already belongs to {}", known->first, known->second));
     }
 
     bool has(const std::string& what, const std::string& name) const
@@ -433,16 +441,17 @@ private:
     std::map<std::string, std::string> by_name_;
 };
 
-void check_path_conflicts(const slice& s, const std::vector<slice>& all)
+void check_path_conflicts(const slice& declared, const std::vector<slice>& all)
 {
     for (const auto& other : all) {
-        if (other.service == s.service)
+        if (other.service == declared.service)
             return; // later slices compare themselves with this slice
-        for (const auto& mine : s.routes)
+        for (const auto& mine : declared.routes)
             for (const auto& theirs : other.routes)
                 if (patterns_overlap(mine.path, theirs.path))
-                    throw_invalid(slice_json_path(s), fmt::format("the path '{}' conflicts with '{}' of {}",
-                                                          mine.path, theirs.path, other.service));
+                    throw_invalid(
+                        slice_json_path(declared), fmt::format("the path '{}' conflicts with '{}' of {}",
+                                                       mine.path, theirs.path, other.service));
     }
 }
 
@@ -454,42 +463,42 @@ slice read_slice(
     const auto json = nlohmann::json::parse(text, nullptr, false);
     if (json.is_discarded())
         throw_invalid(file, "invalid JSON");
-    const object_reader m(file, "", json);
-    m.reject_unknown(
+    const object_reader reader(file, "", json);
+    reader.reject_unknown(
         {"service", "kind", "summary", "requires", "schemas", "reads", "append_only", "disposable", "in_use",
             "encrypted_columns", "extension_points", "extends", "integrations", "publishes", "work_items",
             "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "acts_for", "calls",
             "audits", "audit_labels", "problem_kinds", "today_lines", "row_kinds", "notification_topics"});
     slice out;
-    out.service = m.text("service", service_form);
+    out.service = reader.text("service", service_form);
     if (out.service != folder)
-        m.throw_invalid("service", fmt::format("'{}' does not match its directory name", out.service));
-    out.is_module = m.text("kind", kind_form) == "module";
-    out.summary = m.text("summary", title_form);
-    out.required_modules = m.texts("requires", service_form);
-    if (!out.is_module && m.has("requires"))
-        m.throw_invalid("requires", "is allowed only in modules: the core must run without them");
-    if (m.has("acts_for"))
-        out.acts_for = m.text("acts_for", represented_form) == "canary" ? represented::canary
-                                                                        : represented::telegram_users;
-    read_storage(m, out);
-    read_connections(m, out);
-    read_integrations(m, modules, out);
-    read_audits(m, out);
-    read_row_kinds(m, out);
+        reader.throw_invalid("service", fmt::format("'{}' does not match its directory name", out.service));
+    out.is_module = reader.text("kind", kind_form) == "module";
+    out.summary = reader.text("summary", title_form);
+    out.required_modules = reader.texts("requires", service_form);
+    if (!out.is_module && reader.has("requires"))
+        reader.throw_invalid("requires", "is allowed only in modules: the core must run without them");
+    if (reader.has("acts_for"))
+        out.acts_for = reader.text("acts_for", represented_form) == "canary" ? represented::canary
+                                                                             : represented::telegram_users;
+    read_storage(reader, out);
+    read_connections(reader, out);
+    read_integrations(reader, modules, out);
+    read_audits(reader, out);
+    read_row_kinds(reader, out);
     if (out.extends("accounts.v_personal_data") && !subscribes_to(out, account_deleted_event))
-        m.throw_invalid(
+        reader.throw_invalid(
             "extends", fmt::format("declares personal data, so a queue must subscribe to '{}' to erase it",
                            account_deleted_event));
-    m.for_each_object("scopes", [&](const object_reader& s) { out.scopes.push_back(read_scope(s)); });
-    m.for_each_object(
+    reader.for_each_object("scopes", [&](const object_reader& s) { out.scopes.push_back(read_scope(s)); });
+    reader.for_each_object(
         "today_lines", [&](const object_reader& l) { out.today_lines.push_back(read_today_line(l)); });
-    m.for_each_object("notification_topics", [&](const object_reader& t) {
-        t.reject_unknown({"name", "title"});
-        out.topics.push_back({t.text("name", name_form), t.text("title", title_form)});
+    reader.for_each_object("notification_topics", [&](const object_reader& topic_reader) {
+        topic_reader.reject_unknown({"name", "title"});
+        out.topics.push_back({topic_reader.text("name", name_form), topic_reader.text("title", title_form)});
     });
-    out.redrives = m.flag("redrives");
-    out.extra_connections = m.number("extra_connections", 0);
+    out.redrives = reader.flag("redrives");
+    out.extra_connections = reader.number("extra_connections", 0);
     return out;
 }
 
@@ -501,44 +510,46 @@ void link_slices(std::vector<slice>& all)
     for (const auto& s : all)
         for (const auto& key : s.works)
             works.emplace(key, s.service);
-    for (const auto& s : all) {
-        for (const auto& schema : s.schemas)
-            known.claim_unique_name(s, "schema", schema);
-        for (const auto& point : s.extension_points)
-            known.claim_unique_name(s, "extension point", point.view);
-        for (const auto& topic : s.topics)
-            known.claim_unique_name(s, "notification topic", topic.name);
-        for (const auto& scope : s.scopes)
-            known.claim_unique_name(s, "scope", scope.name);
-        for (const auto& subject : s.audits)
-            known.claim_unique_name(s, "audit log subject", subject);
-        for (const auto& kind : s.problem_kinds)
-            known.claim_unique_name(s, "problem type", kind.name);
-        for (const auto& line : s.today_lines)
-            known.claim_unique_name(s, "Today item", line.kind);
-        for (const auto& kind : s.row_kinds)
-            known.claim_unique_name(s, "kind of row", kind.point + " " + kind.name);
-        for (const auto& r : s.routes)
-            known.claim_unique_name(s, "route", r.method + " " + r.path);
-        check_path_conflicts(s, all);
-        for (const auto& key : s.publishes)
+    for (const auto& declared : all) {
+        for (const auto& schema : declared.schemas)
+            known.claim_unique_name(declared, "schema", schema);
+        for (const auto& point : declared.extension_points)
+            known.claim_unique_name(declared, "extension point", point.view);
+        for (const auto& topic : declared.topics)
+            known.claim_unique_name(declared, "notification topic", topic.name);
+        for (const auto& scope : declared.scopes)
+            known.claim_unique_name(declared, "scope", scope.name);
+        for (const auto& subject : declared.audits)
+            known.claim_unique_name(declared, "audit log subject", subject);
+        for (const auto& kind : declared.problem_kinds)
+            known.claim_unique_name(declared, "problem type", kind.name);
+        for (const auto& line : declared.today_lines)
+            known.claim_unique_name(declared, "Today item", line.kind);
+        for (const auto& kind : declared.row_kinds)
+            known.claim_unique_name(declared, "kind of row", kind.point + " " + kind.name);
+        for (const auto& r : declared.routes)
+            known.claim_unique_name(declared, "route", r.method + " " + r.path);
+        check_path_conflicts(declared, all);
+        for (const auto& key : declared.publishes)
             if (!works.contains(key) && !has(news, key))
                 news.push_back(key);
     }
-    for (const auto& s : all)
-        for (const auto& r : s.routes)
-            if (!r.scope.empty() && !known.has("scope", r.scope))
-                throw_invalid(slice_json_path(s),
-                    fmt::format("'{}' requires the scope '{}', which no slice declares", r.path, r.scope));
-    for (auto& s : all)
-        for (auto& q : s.queues) {
-            if (has(q.bindings, every_event))
-                q.bindings = news;
-            for (const auto& key : q.bindings)
-                if (const auto found = works.find(key); found != works.end() && found->second != s.service)
-                    throw_invalid(slice_json_path(s),
-                        fmt::format("queue '{}' subscribes to '{}', which only {} may consume", q.name, key,
-                            found->second));
+    for (const auto& declared : all)
+        for (const auto& declared_route : declared.routes)
+            if (!declared_route.scope.empty() && !known.has("scope", declared_route.scope))
+                throw_invalid(slice_json_path(declared),
+                    fmt::format("'{}' requires the scope '{}', which no slice declares", declared_route.path,
+                        declared_route.scope));
+    for (auto& declared : all)
+        for (auto& queue : declared.queues) {
+            if (has(queue.bindings, every_event))
+                queue.bindings = news;
+            for (const auto& key : queue.bindings)
+                if (const auto found = works.find(key);
+                    found != works.end() && found->second != declared.service)
+                    throw_invalid(slice_json_path(declared),
+                        fmt::format("queue '{}' subscribes to '{}', which only {} may consume", queue.name,
+                            key, found->second));
         }
 }
 

@@ -13,9 +13,9 @@ static_assert(right_names.size() == static_cast<std::size_t>(right::owner) + 1);
 
 } // namespace
 
-std::string_view to_string(right r)
+std::string_view to_string(right value)
 {
-    return right_names.at(static_cast<std::size_t>(r));
+    return right_names.at(static_cast<std::size_t>(value));
 }
 
 std::optional<right> parse_right(std::string_view name)

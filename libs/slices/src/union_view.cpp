@@ -70,14 +70,14 @@ db::migration extension_point_migration(const extension_point& point)
 {
     auto body = fmt::format("if to_regclass('{0}') is null then create view {0} as {1}; end if;\n",
         point.view, empty_select_sql(point));
-    for (const auto& c : point.columns)
-        if (c.is_optional)
+    for (const auto& column : point.columns)
+        if (column.is_optional)
             body += fmt::format(R"(
     if not exists (select from pg_attribute where attrelid = to_regclass('{0}') and attname = '{1}') then
       execute format('create or replace view {0} as select *, null::{2} as "{1}" from (%s) previous',
         rtrim(pg_get_viewdef(to_regclass('{0}')), ';'));
     end if;)",
-                point.view, c.name, c.type);
+                point.view, column.name, column.type);
     const auto dot = point.view.find('.');
     return {point.view.substr(0, dot),
         fmt::format("{}{}", db::migration::repeatable_prefix, point.view.substr(dot + 1)),

@@ -25,11 +25,11 @@ struct malformed_json
 };
 
 template <class T>
-T value_or_throw(simdjson::simdjson_result<T>&& r)
+T value_or_throw(simdjson::simdjson_result<T>&& result)
 {
-    if (r.error() != simdjson::SUCCESS)
-        throw malformed_json{r.error()};
-    return std::move(r).value_unsafe();
+    if (result.error() != simdjson::SUCCESS)
+        throw malformed_json{result.error()};
+    return std::move(result).value_unsafe();
 }
 
 base::error bad_response(const char* what, simdjson::error_code code)
@@ -40,69 +40,69 @@ base::error bad_response(const char* what, simdjson::error_code code)
 // On-demand parsing looks at a value once, so every reader below first asks for the type, and a value of
 // another type is left to be skipped.
 
-std::optional<std::int64_t> read_integer(od::value& v)
+std::optional<std::int64_t> read_integer(od::value& value)
 {
-    if (value_or_throw(v.type()) != json_type::number)
+    if (value_or_throw(value.type()) != json_type::number)
         return std::nullopt;
-    od::number n;
-    if (v.get_number().get(n) != simdjson::SUCCESS)
+    od::number number;
+    if (value.get_number().get(number) != simdjson::SUCCESS)
         return std::nullopt;
-    if (n.is_int64())
-        return n.get_int64();
-    if (!n.is_double())
+    if (number.is_int64())
+        return number.get_int64();
+    if (!number.is_double())
         return std::nullopt; // beyond int64
-    const double d = n.get_double();
+    const double real = number.get_double();
     // 900000101.0 is an id, too; 1.5 is not.
-    if (d != std::floor(d) || std::abs(d) > 9e15)
+    if (real != std::floor(real) || std::abs(real) > 9e15)
         return std::nullopt;
-    return static_cast<std::int64_t>(d);
+    return static_cast<std::int64_t>(real);
 }
 
-std::optional<std::int64_t> read_id(od::value& v)
+std::optional<std::int64_t> read_id(od::value& value)
 {
-    const auto n = read_integer(v);
+    const auto n = read_integer(value);
     return n && *n > 0 ? n : std::nullopt;
 }
 
-std::optional<int> read_int(od::value& v)
+std::optional<int> read_int(od::value& value)
 {
-    const auto n = read_integer(v);
-    if (!n || *n < std::numeric_limits<int>::min() || *n > std::numeric_limits<int>::max())
+    const auto number = read_integer(value);
+    if (!number || *number < std::numeric_limits<int>::min() || *number > std::numeric_limits<int>::max())
         return std::nullopt;
-    return static_cast<int>(*n);
+    return static_cast<int>(*number);
 }
 
-std::optional<bool> read_bool(od::value& v)
+std::optional<bool> read_bool(od::value& value)
 {
-    if (value_or_throw(v.type()) != json_type::boolean)
+    if (value_or_throw(value.type()) != json_type::boolean)
         return std::nullopt;
-    bool b = false;
-    if (v.get_bool().get(b) != simdjson::SUCCESS)
+    bool flag = false;
+    if (value.get_bool().get(flag) != simdjson::SUCCESS)
         return std::nullopt;
-    return b;
+    return flag;
 }
 
-std::optional<std::string_view> read_string(od::value& v)
+std::optional<std::string_view> read_string(od::value& value)
 {
-    if (value_or_throw(v.type()) != json_type::string)
+    if (value_or_throw(value.type()) != json_type::string)
         return std::nullopt;
-    std::string_view s;
-    if (v.get_string().get(s) != simdjson::SUCCESS)
+    std::string_view text;
+    if (value.get_string().get(text) != simdjson::SUCCESS)
         return std::nullopt;
-    return s;
+    return text;
 }
 
-std::string read_title(od::value& v)
+std::string read_title(od::value& value)
 {
-    return std::string(read_string(v).value_or(""));
+    return std::string(read_string(value).value_or(""));
 }
 
-std::vector<std::int64_t> read_ids(od::value& v)
+std::vector<std::int64_t> read_ids(od::value& value)
 {
     std::vector<std::int64_t> out;
-    if (value_or_throw(v.type()) != json_type::array)
+    if (value_or_throw(value.type()) != json_type::array)
         return out;
-    for (auto element : value_or_throw(v.get_array())) {
+    for (auto element : value_or_throw(value.get_array())) {
         od::value item = value_or_throw(std::move(element));
         if (const auto id = read_id(item))
             out.push_back(*id);
@@ -117,13 +117,13 @@ struct read_time
     bool malformed = false;
 };
 
-read_time read_date(od::value& v)
+read_time read_date(od::value& value)
 {
     read_time out;
-    const auto type = value_or_throw(v.type());
+    const auto type = value_or_throw(value.type());
     if (type == json_type::null)
         return out;
-    const auto text = read_string(v);
+    const auto text = read_string(value);
     if (!text) {
         out.malformed = true;
         return out;
@@ -137,12 +137,12 @@ read_time read_date(od::value& v)
 }
 
 // An unreadable date counts as none, so it holds nothing back.
-void read_period_field(std::string_view key, od::value& v, open_period& period)
+void read_period_field(std::string_view key, od::value& value, open_period& period)
 {
     if (key == "begin_date")
-        period.begins_at = read_date(v).value;
+        period.begins_at = read_date(value).value;
     else if (key == "end_date")
-        period.closes_at = read_date(v).value;
+        period.closes_at = read_date(value).value;
 }
 
 digest digest_of(const void* bytes, std::size_t size)
@@ -207,12 +207,12 @@ void read_list(od::document& document, std::string_view name, bool& has_next, in
 }
 
 template <class F>
-void each_field(od::object object, F f)
+void each_field(od::object object, F visit)
 {
     for (auto member : object) {
         auto field = value_or_throw(std::move(member));
         const std::string_view key = value_or_throw(field.unescaped_key());
-        f(key, field.value());
+        visit(key, field.value());
     }
 }
 
@@ -251,9 +251,9 @@ std::optional<std::int64_t> lesson_id_from_key(std::string_view key)
 }
 
 // A string that is `prefix` followed by a positive number.
-std::optional<std::int64_t> read_number_in_string(od::value& v, std::string_view prefix = "")
+std::optional<std::int64_t> read_number_in_string(od::value& value, std::string_view prefix = "")
 {
-    const auto text = read_string(v).value_or("");
+    const auto text = read_string(value).value_or("");
     if (!text.starts_with(prefix))
         return std::nullopt;
     std::int64_t number = 0;
@@ -298,27 +298,27 @@ base::result<grades_page> parse_grades(std::string& body)
             grade_row row;
             const char* wrong = nullptr;
             bool has_results = false;
-            each_field(object, [&](std::string_view key, od::value& v) {
+            each_field(object, [&](std::string_view key, od::value& field) {
                 if (key == "results") {
                     has_results = true;
-                    const auto type = value_or_throw(v.type());
+                    const auto type = value_or_throw(field.type());
                     if (type == json_type::object)
-                        row.results = value_or_throw(value_or_throw(v.get_object()).raw_json());
+                        row.results = value_or_throw(value_or_throw(field.get_object()).raw_json());
                     else if (type != json_type::null && type != json_type::array)
                         wrong = "results is not an object";
                 }
                 else if (key == "user")
-                    row.user = read_id(v).value_or(0);
+                    row.user = read_id(field).value_or(0);
                 else if (key == "is_teacher")
-                    row.is_teacher = read_bool(v).value_or(false);
+                    row.is_teacher = read_bool(field).value_or(false);
                 else if (key == "last_viewed") {
-                    const auto t = read_date(v);
+                    const auto t = read_date(field);
                     row.last_viewed = t.value;
                     if (t.malformed)
                         wrong = "last_viewed is not a date";
                 }
                 else if (key == "date_joined") {
-                    const auto t = read_date(v);
+                    const auto t = read_date(field);
                     row.date_joined = t.value;
                     if (t.malformed)
                         wrong = "date_joined is not a date";
@@ -372,20 +372,21 @@ base::result<grade_results> parse_results(std::string_view raw)
                 bool is_null = false;
                 bool is_review_started = false;
                 bool has_all_reviews = false;
-                each_field(value_or_throw(value.get_object()), [&](std::string_view key, od::value& v) {
-                    if (key == "step_id")
-                        result.step_id = read_id(v).value_or(0);
-                    else if (key == "is_passed") {
-                        is_null = value_or_throw(v.type()) == json_type::null;
-                        passed = read_bool(v);
-                    }
-                    else if (key == "total_submissions")
-                        result.submissions = std::max(0, read_int(v).value_or(0));
-                    else if (key == "is_review_started")
-                        is_review_started = read_bool(v).value_or(false);
-                    else if (key == "is_review_taking_finished")
-                        has_all_reviews = read_bool(v).value_or(false);
-                });
+                each_field(
+                    value_or_throw(value.get_object()), [&](std::string_view key, od::value& field_value) {
+                        if (key == "step_id")
+                            result.step_id = read_id(field_value).value_or(0);
+                        else if (key == "is_passed") {
+                            is_null = value_or_throw(field_value.type()) == json_type::null;
+                            passed = read_bool(field_value);
+                        }
+                        else if (key == "total_submissions")
+                            result.submissions = std::max(0, read_int(field_value).value_or(0));
+                        else if (key == "is_review_started")
+                            is_review_started = read_bool(field_value).value_or(false);
+                        else if (key == "is_review_taking_finished")
+                            has_all_reviews = read_bool(field_value).value_or(false);
+                    });
                 result.is_in_review = is_review_started && !has_all_reviews;
                 if (result.step_id == 0 || (!passed && !is_null))
                     ++out.malformed;
@@ -415,57 +416,57 @@ base::result<grade_results> parse_results(std::string_view raw)
 base::result<list_response<course_response>> parse_courses(std::string& body)
 {
     return parse_objects<course_response>(
-        body, "courses", [](course_response& c, std::string_view key, od::value& v) {
-            const auto mark = [&c, key](std::string_view text) {
-                (c.version_tag += key) += '=';
-                c.version_tag.append(text) += ';';
+        body, "courses", [](course_response& course, std::string_view key, od::value& value) {
+            const auto mark = [&course, key](std::string_view text) {
+                (course.version_tag += key) += '=';
+                course.version_tag.append(text) += ';';
             };
             if (key == "id")
-                c.id = read_id(v).value_or(0);
+                course.id = read_id(value).value_or(0);
             else if (key == "title")
-                c.title = read_title(v);
+                course.title = read_title(value);
             else if (key == "cover")
-                c.cover = read_string(v).value_or("");
+                course.cover = read_string(value).value_or("");
             else if (key == "sections") {
-                c.sections = read_ids(v);
+                course.sections = read_ids(value);
                 std::string list;
-                for (const auto id : c.sections)
+                for (const auto id : course.sections)
                     list += std::to_string(id) + ",";
                 mark(list);
             }
             else if (key == "learners_count")
-                c.learners_count = read_int(v);
+                course.learners_count = read_int(value);
             else if (key == "review_summary")
-                c.review_summary = read_id(v);
+                course.review_summary = read_id(value);
             else if (key == "learners_group")
-                c.learners_group = read_id(v);
+                course.learners_group = read_id(value);
             else if (key == "is_public" || key == "is_enabled") {
-                auto& flag = key == "is_public" ? c.is_public : c.is_enabled;
-                flag = read_bool(v).value_or(flag);
+                auto& flag = key == "is_public" ? course.is_public : course.is_enabled;
+                flag = read_bool(value).value_or(flag);
                 mark(flag ? "true" : "false");
             }
             else if (key == "total_units" || key == "lessons_count" || key == "quizzes_count")
-                mark(std::to_string(read_integer(v).value_or(-1)));
+                mark(std::to_string(read_integer(value).value_or(-1)));
             else if (key == "update_date")
-                mark(read_string(v).value_or(""));
+                mark(read_string(value).value_or(""));
             else if (key == "enrollment")
-                c.is_enrolled = value_or_throw(v.type()) != json_type::null;
-            else if (key == "actions" && value_or_throw(v.type()) == json_type::object)
-                read_actions(value_or_throw(v.get_object()), c);
+                course.is_enrolled = value_or_throw(value.type()) != json_type::null;
+            else if (key == "actions" && value_or_throw(value.type()) == json_type::object)
+                read_actions(value_or_throw(value.get_object()), course);
         });
 }
 
 base::result<list_response<rating_response>> parse_ratings(std::string& body)
 {
     return parse_objects<rating_response>(
-        body, "course-review-summaries", [](rating_response& r, std::string_view key, od::value& v) {
+        body, "course-review-summaries", [](rating_response& rating, std::string_view key, od::value& value) {
             if (key == "id")
-                r.id = read_id(v).value_or(0);
+                rating.id = read_id(value).value_or(0);
             else if (key == "count")
-                r.reviews = read_int(v).value_or(0);
-            else if (key == "average" && value_or_throw(v.type()) == json_type::number) {
-                const double average = value_or_throw(v.get_double());
-                r.average = average >= 1 && average <= 5 ? average : 0;
+                rating.reviews = read_int(value).value_or(0);
+            else if (key == "average" && value_or_throw(value.type()) == json_type::number) {
+                const double average = value_or_throw(value.get_double());
+                rating.average = average >= 1 && average <= 5 ? average : 0;
             }
         });
 }
@@ -473,72 +474,72 @@ base::result<list_response<rating_response>> parse_ratings(std::string& body)
 base::result<list_response<section_response>> parse_sections(std::string& body)
 {
     return parse_objects<section_response>(
-        body, "sections", [](section_response& s, std::string_view key, od::value& v) {
+        body, "sections", [](section_response& section, std::string_view key, od::value& value) {
             if (key == "id")
-                s.id = read_id(v).value_or(0);
+                section.id = read_id(value).value_or(0);
             else if (key == "position")
-                s.position = read_int(v);
+                section.position = read_int(value);
             else if (key == "title")
-                s.title = read_title(v);
+                section.title = read_title(value);
             else if (key == "units")
-                s.units = read_ids(v);
+                section.units = read_ids(value);
             else
-                read_period_field(key, v, s.period);
+                read_period_field(key, value, section.period);
         });
 }
 
 base::result<list_response<unit_response>> parse_units(std::string& body)
 {
     return parse_objects<unit_response>(
-        body, "units", [](unit_response& u, std::string_view key, od::value& v) {
+        body, "units", [](unit_response& unit, std::string_view key, od::value& value) {
             if (key == "id")
-                u.id = read_id(v).value_or(0);
+                unit.id = read_id(value).value_or(0);
             else if (key == "lesson")
-                u.lesson = read_id(v).value_or(0);
+                unit.lesson = read_id(value).value_or(0);
             else if (key == "position")
-                u.position = read_int(v);
+                unit.position = read_int(value);
             else
-                read_period_field(key, v, u.period);
+                read_period_field(key, value, unit.period);
         });
 }
 
 base::result<list_response<lesson_response>> parse_lessons(std::string& body)
 {
     return parse_objects<lesson_response>(
-        body, "lessons", [](lesson_response& l, std::string_view key, od::value& v) {
+        body, "lessons", [](lesson_response& lesson, std::string_view key, od::value& value) {
             if (key == "id")
-                l.id = read_id(v).value_or(0);
+                lesson.id = read_id(value).value_or(0);
             else if (key == "title")
-                l.title = read_title(v);
+                lesson.title = read_title(value);
             else if (key == "steps")
-                l.steps = read_ids(v);
+                lesson.steps = read_ids(value);
             else if (key == "is_blank")
-                l.is_blank = read_bool(v).value_or(false);
+                lesson.is_blank = read_bool(value).value_or(false);
         });
 }
 
 base::result<list_response<step_response>> parse_steps(std::string& body)
 {
     return parse_objects<step_response>(
-        body, "steps", [](step_response& s, std::string_view key, od::value& v) {
+        body, "steps", [](step_response& step, std::string_view key, od::value& value) {
             if (key == "id")
-                s.id = read_id(v).value_or(0);
+                step.id = read_id(value).value_or(0);
             else if (key == "lesson")
-                s.lesson = read_id(v).value_or(0);
+                step.lesson = read_id(value).value_or(0);
             else if (key == "position")
-                s.position = read_int(v);
+                step.position = read_int(value);
             else if (key == "is_enabled")
-                s.is_enabled = read_bool(v).value_or(true);
+                step.is_enabled = read_bool(value).value_or(true);
             else if (key == "instruction_type")
-                s.is_reviewed = !read_string(v).value_or("").empty();
+                step.is_reviewed = !read_string(value).value_or("").empty();
             else if (key == "has_submissions_restrictions")
-                s.has_submission_limit = read_bool(v).value_or(false);
+                step.has_submission_limit = read_bool(value).value_or(false);
             else if (key == "max_submissions_count")
-                s.max_submissions = std::max(0, read_int(v).value_or(0));
-            else if (key == "block" && value_or_throw(v.type()) == json_type::object)
-                each_field(value_or_throw(v.get_object()), [&](std::string_view name, od::value& block) {
+                step.max_submissions = std::max(0, read_int(value).value_or(0));
+            else if (key == "block" && value_or_throw(value.type()) == json_type::object)
+                each_field(value_or_throw(value.get_object()), [&](std::string_view name, od::value& block) {
                     if (name == "name")
-                        s.block = std::string(read_string(block).value_or(""));
+                        step.block = std::string(read_string(block).value_or(""));
                 });
         });
 }
@@ -546,14 +547,14 @@ base::result<list_response<step_response>> parse_steps(std::string& body)
 base::result<list_response<step_source_response>> parse_step_sources(std::string& body)
 {
     return parse_objects<step_source_response>(
-        body, "step-sources", [](step_source_response& s, std::string_view key, od::value& v) {
+        body, "step-sources", [](step_source_response& source, std::string_view key, od::value& value) {
             constexpr std::size_t largest_block = 64 * 1024;
             if (key == "id")
-                s.id = read_id(v).value_or(0);
-            else if (key == "block" && value_or_throw(v.type()) == json_type::object) {
-                const std::string_view raw = value_or_throw(value_or_throw(v.get_object()).raw_json());
+                source.id = read_id(value).value_or(0);
+            else if (key == "block" && value_or_throw(value.type()) == json_type::object) {
+                const std::string_view raw = value_or_throw(value_or_throw(value.get_object()).raw_json());
                 if (raw.size() <= largest_block)
-                    s.block = raw.substr(0, raw.rfind('}') + 1);
+                    source.block = raw.substr(0, raw.rfind('}') + 1);
             }
         });
 }
@@ -561,15 +562,16 @@ base::result<list_response<step_source_response>> parse_step_sources(std::string
 base::result<list_response<step_progress>> parse_progresses(std::string& body)
 {
     return parse_objects<step_progress>(
-        body, "progresses", [](step_progress& progress, std::string_view key, od::value& v) {
+        body, "progresses", [](step_progress& progress, std::string_view key, od::value& value) {
             constexpr std::int64_t max_epoch_seconds = 4'102'444'800; // the year 2100
             if (key == "id")
-                progress.id = read_number_in_string(v, step_progress_prefix).value_or(0);
+                progress.id = read_number_in_string(value, step_progress_prefix).value_or(0);
             else if (key == "is_passed")
-                progress.is_passed = read_bool(v).value_or(false);
+                progress.is_passed = read_bool(value).value_or(false);
             else if (key == "last_viewed") {
-                const auto seconds =
-                    value_or_throw(v.type()) == json_type::number ? read_id(v) : read_number_in_string(v);
+                const auto seconds = value_or_throw(value.type()) == json_type::number
+                                         ? read_id(value)
+                                         : read_number_in_string(value);
                 if (seconds && *seconds < max_epoch_seconds)
                     progress.last_viewed = base::time_point(std::chrono::seconds(*seconds));
             }
@@ -579,44 +581,44 @@ base::result<list_response<step_progress>> parse_progresses(std::string& body)
 base::result<list_response<group_member>> parse_members(std::string& body)
 {
     return parse_objects<group_member>(
-        body, "members", [](group_member& member, std::string_view key, od::value& v) {
+        body, "members", [](group_member& member, std::string_view key, od::value& value) {
             if (key == "user")
-                member.id = read_id(v).value_or(0);
+                member.id = read_id(value).value_or(0);
             else if (key == "date_joined")
-                member.date_joined = read_date(v).value;
+                member.date_joined = read_date(value).value;
         });
 }
 
 base::result<list_response<submission>> parse_submissions(std::string& body)
 {
     return parse_objects<submission>(
-        body, "submissions", [](submission& one, std::string_view key, od::value& v) {
+        body, "submissions", [](submission& one, std::string_view key, od::value& value) {
             if (key == "id")
-                one.id = read_id(v).value_or(0);
+                one.id = read_id(value).value_or(0);
             else if (key == "attempt")
-                one.attempt_id = read_id(v).value_or(0);
+                one.attempt_id = read_id(value).value_or(0);
         });
 }
 
 base::result<list_response<submission_attempt>> parse_attempts(std::string& body)
 {
     return parse_objects<submission_attempt>(
-        body, "attempts", [](submission_attempt& one, std::string_view key, od::value& v) {
+        body, "attempts", [](submission_attempt& one, std::string_view key, od::value& value) {
             if (key == "id")
-                one.id = read_id(v).value_or(0);
+                one.id = read_id(value).value_or(0);
             else if (key == "user")
-                one.user = read_id(v).value_or(0);
+                one.user = read_id(value).value_or(0);
         });
 }
 
 base::result<list_response<user_response>> parse_users(std::string& body)
 {
     return parse_objects<user_response>(
-        body, "users", [](user_response& user, std::string_view key, od::value& v) {
+        body, "users", [](user_response& user, std::string_view key, od::value& value) {
             if (key == "id")
-                user.id = read_id(v).value_or(0);
+                user.id = read_id(value).value_or(0);
             else if (key == "full_name")
-                user.full_name = read_title(v);
+                user.full_name = read_title(value);
         });
 }
 

@@ -35,15 +35,17 @@ void count_call(const char* name, const char* outcome)
         .increment();
 }
 
-std::chrono::milliseconds backoff_time(const http::client_response& r, std::chrono::milliseconds fallback)
+std::chrono::milliseconds backoff_time(
+    const http::client_response& response, std::chrono::milliseconds fallback)
 {
-    const auto asked = r.retry_after().value_or(fallback);
+    const auto asked = response.retry_after().value_or(fallback);
     return std::clamp<std::chrono::milliseconds>(asked, 100ms, max_backoff);
 }
 
-base::error error_with_response_detail(stepik_errc code, std::string sentence, const http::client_response& r)
+base::error error_with_response_detail(
+    stepik_errc code, std::string sentence, const http::client_response& response)
 {
-    const std::string text = error_detail(r.body);
+    const std::string text = error_detail(response.body);
     if (!text.empty())
         sentence += ": " + text;
     return base::fail(code, std::move(sentence));
@@ -100,8 +102,8 @@ struct stepik_client::attempt_state
 };
 
 stepik_client::stepik_client(
-    async::executor ex, http::client& web, budget::rate_limiter& budget, settings s, call_gate* gate)
-    : executor_(std::move(ex)), web_(web), budget_(budget), settings_(std::move(s)), gate_(gate)
+    async::executor ex, http::client& web, budget::rate_limiter& budget, settings options, call_gate* gate)
+    : executor_(std::move(ex)), web_(web), budget_(budget), settings_(std::move(options)), gate_(gate)
 {}
 
 stepik_client::~stepik_client() = default;
@@ -355,7 +357,7 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
     limits.first = 400ms;
     limits.max_delay = 4s;
     base::backoff rest{limits};
-    for (int n = 1;; ++n) {
+    for (int attempt = 1;; ++attempt) {
         std::optional<base::error> failure;
         {
             auto reply = co_await attempt_call(app, request.path, request.name, request.priority, state);
@@ -372,7 +374,7 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
         const bool is_limited =
             failure->code == stepik_errc::rate_limited || failure->code == stepik_errc::busy;
         // If the budget gave no permit, or the tries took long, leave the retry to the caller.
-        if (n >= attempt_count || !is_transient_error(*failure) || (is_limited && !state.was_sent) ||
+        if (attempt >= attempt_count || !is_transient_error(*failure) || (is_limited && !state.was_sent) ||
             clock::now() - begun > slow_call_threshold)
             co_return *failure;
         if (!is_limited) // the budget's pause is the backoff

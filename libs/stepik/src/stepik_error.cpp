@@ -48,22 +48,22 @@ const std::error_category& stepik_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(stepik_errc e) noexcept
+std::error_code make_error_code(stepik_errc code) noexcept
 {
-    return {static_cast<int>(e), stepik_category()};
+    return {static_cast<int>(code), stepik_category()};
 }
 
-bool is_object_specific_error(const base::error& e)
+bool is_object_specific_error(const base::error& error)
 {
-    return e.code == stepik_errc::not_found || e.code == stepik_errc::refused ||
-           e.code == stepik_errc::not_connected;
+    return error.code == stepik_errc::not_found || error.code == stepik_errc::refused ||
+           error.code == stepik_errc::not_connected;
 }
 
-bool is_transient_error(const base::error& e)
+bool is_transient_error(const base::error& error)
 {
-    return e.code == stepik_errc::unreachable || e.code == stepik_errc::server_error ||
-           e.code == stepik_errc::rate_limited || e.code == stepik_errc::busy ||
-           e.code == stepik_errc::bad_response;
+    return error.code == stepik_errc::unreachable || error.code == stepik_errc::server_error ||
+           error.code == stepik_errc::rate_limited || error.code == stepik_errc::busy ||
+           error.code == stepik_errc::bad_response;
 }
 
 } // namespace coursegate::stepik

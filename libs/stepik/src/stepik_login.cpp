@@ -31,32 +31,33 @@ base::error request_failed_error(const char* whose, int status)
 
 // ---- Parsing Stepik's responses, which may have any shape ----
 
-nlohmann::json array_field(const nlohmann::json& j, const char* name)
+nlohmann::json array_field(const nlohmann::json& object, const char* name)
 {
-    const auto at = j.is_object() ? j.find(name) : j.end();
-    return j.is_object() && at != j.end() && at->is_array() ? *at : nlohmann::json::array();
+    const auto at = object.is_object() ? object.find(name) : object.end();
+    return object.is_object() && at != object.end() && at->is_array() ? *at : nlohmann::json::array();
 }
 
-nlohmann::json first_element(const nlohmann::json& j, const char* name)
+nlohmann::json first_element(const nlohmann::json& object, const char* name)
 {
-    const auto all = array_field(j, name);
+    const auto all = array_field(object, name);
     return !all.empty() && all[0].is_object() ? all[0] : nlohmann::json::object();
 }
 
-std::int64_t integer_field(const nlohmann::json& j, const char* name)
+std::int64_t integer_field(const nlohmann::json& object, const char* name)
 {
-    const auto at = j.is_object() ? j.find(name) : j.end();
-    return j.is_object() && at != j.end() && at->is_number_integer() ? at->get<std::int64_t>() : 0;
+    const auto at = object.is_object() ? object.find(name) : object.end();
+    return object.is_object() && at != object.end() && at->is_number_integer() ? at->get<std::int64_t>() : 0;
 }
 
-std::string string_field(const nlohmann::json& j, const char* name)
+std::string string_field(const nlohmann::json& object, const char* name)
 {
-    return j.contains(name) && j[name].is_string() ? j[name].get<std::string>() : std::string();
+    return object.contains(name) && object[name].is_string() ? object[name].get<std::string>()
+                                                             : std::string();
 }
 
-std::string name_field(const nlohmann::json& j, const char* name)
+std::string name_field(const nlohmann::json& object, const char* name)
 {
-    auto line = input::clean_text(string_field(j, name));
+    auto line = input::clean_text(string_field(object, name));
     return input::to_code_points(line).size() <= max_name_length ? line : std::string();
 }
 
@@ -184,18 +185,19 @@ async::task<base::result<stepik_visitor>> stepik_login::exchange_code(
 }
 
 async::task<stepik_account> stepik_login::load_account_details(
-    stepik_visitor v, std::vector<std::int64_t> courses)
+    stepik_visitor visitor, std::vector<std::int64_t> courses)
 {
-    auto out = std::move(v.who);
-    if (!v.email_ids.empty()) {
-        const auto reply = co_await get("/api/email-addresses?" + ids_query(v.email_ids), v.tokens.access);
+    auto out = std::move(visitor.who);
+    if (!visitor.email_ids.empty()) {
+        const auto reply =
+            co_await get("/api/email-addresses?" + ids_query(visitor.email_ids), visitor.tokens.access);
         if (reply.has_value())
             out.emails = verified_emails(*reply);
     }
     if (courses.size() > max_ids)
         courses.resize(max_ids);
     if (!courses.empty()) {
-        const auto reply = co_await get("/api/courses?" + ids_query(courses), v.tokens.access);
+        const auto reply = co_await get("/api/courses?" + ids_query(courses), visitor.tokens.access);
         if (!reply.has_value())
             out.unchecked_courses = courses;
         else

@@ -23,19 +23,20 @@ struct broker::impl
     amqp::topology topology;
 };
 
-broker::broker(const amqp::topology& t, bool settle) : impl_(std::make_unique<impl>())
+broker::broker(const amqp::topology& wanted, bool settle) : impl_(std::make_unique<impl>())
 {
     impl_->url = require_env("TEST_AMQP_URL");
-    impl_->topology = t;
-    auto& s = impl_->options;
-    s.addresses = amqp::parse_addresses(base::secret(impl_->url));
-    s.prefix = "test_" + base::to_hex(base::random_bytes(6));
-    s.connection_name = "testkit";
+    impl_->topology = wanted;
+    auto& options = impl_->options;
+    options.addresses = amqp::parse_addresses(base::secret(impl_->url));
+    options.prefix = "test_" + base::to_hex(base::random_bytes(6));
+    options.connection_name = "testkit";
     // Allows for a busy disk; below the outbox's claim.
-    s.confirm_deadline = std::chrono::milliseconds(20'000);
-    s.connect_timeout = std::chrono::milliseconds(30'000); // beside other tests a login has taken over 3 s
-    s.probe_interval = std::chrono::seconds(2);
-    amqp::declare_topology(s, t);
+    options.confirm_deadline = std::chrono::milliseconds(20'000);
+    options.connect_timeout =
+        std::chrono::milliseconds(30'000); // beside other tests a login has taken over 3 s
+    options.probe_interval = std::chrono::seconds(2);
+    amqp::declare_topology(options, wanted);
     if (settle)
         std::this_thread::sleep_for(quorum_settle_time);
 }

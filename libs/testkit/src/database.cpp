@@ -51,11 +51,11 @@ std::string with_database(const std::string& url, const std::string& database, c
 
 db::settings superuser_settings(const std::string& url)
 {
-    db::settings s;
-    s.url = base::secret(url);
-    s.application_name = "testkit";
-    s.statement_timeout = std::chrono::minutes(10); // waiting for another program's template
-    return s;
+    db::settings options;
+    options.url = base::secret(url);
+    options.application_name = "testkit";
+    options.statement_timeout = std::chrono::minutes(10); // waiting for another program's template
+    return options;
 }
 
 std::string hash_of_migrations()
@@ -292,11 +292,11 @@ std::string database::url_as(const std::string& service) const
 
 db::settings database::settings_as(const std::string& service) const
 {
-    db::settings s;
-    s.url = base::secret(url_as(service));
-    s.application_name = service;
-    s.search_path = slices::find(service).search_path();
-    return s;
+    db::settings options;
+    options.url = base::secret(url_as(service));
+    options.application_name = service;
+    options.search_path = slices::find(service).search_path();
+    return options;
 }
 
 db::session& database::owner()

@@ -148,37 +148,38 @@ std::string openapi::validate_response(
 std::string openapi::validate_against_schema(
     const nlohmann::json& schema, const nlohmann::json& value, const std::string& where) const
 {
-    const auto s = flatten_schema(schema);
+    const auto flattened = flatten_schema(schema);
     if (value.is_null())
-        return s.value("nullable", false) || !s.contains("type") ? "" : where + " is null";
-    if (s.contains("type") && !matches_type(s["type"].get<std::string>(), value))
-        return where + " is " + value.type_name() + ", not " + s["type"].get<std::string>();
-    if (s.contains("enum") && std::find(s["enum"].begin(), s["enum"].end(), value) == s["enum"].end())
+        return flattened.value("nullable", false) || !flattened.contains("type") ? "" : where + " is null";
+    if (flattened.contains("type") && !matches_type(flattened["type"].get<std::string>(), value))
+        return where + " is " + value.type_name() + ", not " + flattened["type"].get<std::string>();
+    if (flattened.contains("enum") &&
+        std::find(flattened["enum"].begin(), flattened["enum"].end(), value) == flattened["enum"].end())
         return where + " is " + value.dump() + ", which is not listed";
-    if (s.contains("pattern") &&
-        !std::regex_match(value.get<std::string>(), std::regex(s["pattern"].get<std::string>())))
-        return where + " does not match " + s["pattern"].get<std::string>();
-    if (s.contains("minimum") && value.get<double>() < s["minimum"].get<double>())
+    if (flattened.contains("pattern") &&
+        !std::regex_match(value.get<std::string>(), std::regex(flattened["pattern"].get<std::string>())))
+        return where + " does not match " + flattened["pattern"].get<std::string>();
+    if (flattened.contains("minimum") && value.get<double>() < flattened["minimum"].get<double>())
         return where + " is too small";
-    if (value.is_array() && s.contains("items"))
+    if (value.is_array() && flattened.contains("items"))
         for (std::size_t i = 0; i < value.size(); ++i)
-            if (auto error =
-                    validate_against_schema(s["items"], value[i], where + "[" + std::to_string(i) + "]");
+            if (auto error = validate_against_schema(
+                    flattened["items"], value[i], where + "[" + std::to_string(i) + "]");
                 !error.empty())
                 return error;
-    if (!value.is_object() || !s.contains("properties"))
+    if (!value.is_object() || !flattened.contains("properties"))
         return "";
-    for (const auto& name : s.value("required", nlohmann::json::array()))
+    for (const auto& name : flattened.value("required", nlohmann::json::array()))
         if (!value.contains(name.get<std::string>()))
             return where + "." + name.get<std::string>() + " is missing";
     for (const auto& entry : value.items()) {
-        if (!s["properties"].contains(entry.key())) {
-            if (s.value("additionalProperties", false))
+        if (!flattened["properties"].contains(entry.key())) {
+            if (flattened.value("additionalProperties", false))
                 continue;
             return where + "." + entry.key() + " is not described";
         }
         if (auto error = validate_against_schema(
-                s["properties"][entry.key()], entry.value(), where + "." + entry.key());
+                flattened["properties"][entry.key()], entry.value(), where + "." + entry.key());
             !error.empty())
             return error;
     }

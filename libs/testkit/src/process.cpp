@@ -93,7 +93,7 @@ std::string built_program_path(const std::string& name)
     return (std::filesystem::read_symlink("/proc/self/exe").parent_path() / name).string();
 }
 
-process::process(process_options o) : options_(std::move(o))
+process::process(process_options options) : options_(std::move(options))
 {
     if (options_.output.empty()) {
         std::string path = (std::filesystem::temp_directory_path() / "coursegate-output-XXXXXX").string();

@@ -17,8 +17,8 @@ void run_void(boost::asio::io_context& loop, scenario body, std::chrono::millise
     std::exception_ptr error;
     boost::asio::co_spawn(
         loop, [&body]() -> async::task<void> { co_await body(); },
-        [&](std::exception_ptr e) {
-            error = std::move(e);
+        [&](std::exception_ptr thrown) {
+            error = std::move(thrown);
             done = true;
         });
 

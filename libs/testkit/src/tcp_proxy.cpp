@@ -65,14 +65,14 @@ struct tcp_proxy::impl
 {
     struct link : std::enable_shared_from_this<link>
     {
-        explicit link(tcp::socket c) : client(std::move(c)), server(client.get_executor()) {}
+        explicit link(tcp::socket accepted) : client(std::move(accepted)), server(client.get_executor()) {}
 
         void reset()
         {
-            for (auto* s : {&client, &server}) {
+            for (auto* socket : {&client, &server}) {
                 boost::system::error_code ignored;
-                s->set_option(asio::socket_base::linger(true, 0), ignored); // RST, not FIN
-                s->close(ignored);
+                socket->set_option(asio::socket_base::linger(true, 0), ignored); // RST, not FIN
+                socket->close(ignored);
             }
         }
 
@@ -81,8 +81,8 @@ struct tcp_proxy::impl
         bool responses_ended = false; // by half_close()
     };
 
-    impl(std::string h, int p)
-        : host(std::move(h)), target_port(p),
+    impl(std::string upstream_host, int upstream_port)
+        : host(std::move(upstream_host)), target_port(upstream_port),
           acceptor(loop, tcp::endpoint(asio::ip::address_v4::loopback(), 0)), flow(loop)
     {
         flow.expires_at(asio::steady_timer::time_point::max());
@@ -106,10 +106,10 @@ struct tcp_proxy::impl
     }
 
     template <class F>
-    auto run_on_loop(F f) -> decltype(f())
+    auto run_on_loop(F work) -> decltype(work())
     {
-        std::promise<decltype(f())> promised;
-        asio::post(loop, [&] { promised.set_value(f()); });
+        std::promise<decltype(work())> promised;
+        asio::post(loop, [&] { promised.set_value(work()); });
         return promised.get_future().get();
     }
 
@@ -129,65 +129,67 @@ struct tcp_proxy::impl
             if (error)
                 co_return;
             ++accepted;
-            auto l = std::make_shared<link>(std::move(client));
+            auto proxied = std::make_shared<link>(std::move(client));
             if (refusing)
-                l->reset();
+                proxied->reset();
             else
-                asio::co_spawn(loop, serve(l), asio::detached);
+                asio::co_spawn(loop, serve(proxied), asio::detached);
         }
     }
 
-    asio::awaitable<void> serve(std::shared_ptr<link> l)
+    asio::awaitable<void> serve(std::shared_ptr<link> proxied)
     {
-        links.push_back(l);
+        links.push_back(proxied);
         boost::system::error_code error;
         tcp::resolver resolver(loop);
         const auto found = co_await resolver.async_resolve(
             host, std::to_string(target_port), asio::redirect_error(asio::use_awaitable, error));
         if (!error)
-            co_await asio::async_connect(l->server, found, asio::redirect_error(asio::use_awaitable, error));
+            co_await asio::async_connect(
+                proxied->server, found, asio::redirect_error(asio::use_awaitable, error));
         if (error) {
-            l->reset();
-            links.remove(l);
+            proxied->reset();
+            links.remove(proxied);
             co_return;
         }
-        l->client.set_option(tcp::no_delay(true), error);
-        l->server.set_option(tcp::no_delay(true), error);
-        asio::co_spawn(loop, forward_bytes(l, false), [this, l](std::exception_ptr) { remove_link(l); });
-        co_await forward_bytes(l, true);
-        remove_link(l);
+        proxied->client.set_option(tcp::no_delay(true), error);
+        proxied->server.set_option(tcp::no_delay(true), error);
+        asio::co_spawn(loop, forward_bytes(proxied, false),
+            [this, proxied](std::exception_ptr) { remove_link(proxied); });
+        co_await forward_bytes(proxied, true);
+        remove_link(proxied);
     }
 
     // A link is removed when both directions have ended.
-    void remove_link(const std::shared_ptr<link>& l)
+    void remove_link(const std::shared_ptr<link>& proxied)
     {
-        if (!half_done.remove(l))
-            half_done.push_back(l);
+        if (!half_done.remove(proxied))
+            half_done.push_back(proxied);
         else {
             boost::system::error_code ignored;
-            l->client.close(ignored);
-            l->server.close(ignored);
-            links.remove(l);
+            proxied->client.close(ignored);
+            proxied->server.close(ignored);
+            links.remove(proxied);
         }
     }
 
-    asio::awaitable<void> forward_bytes(std::shared_ptr<link> l, bool upwards)
+    asio::awaitable<void> forward_bytes(std::shared_ptr<link> proxied, bool upwards)
     {
-        tcp::socket& from = upwards ? l->client : l->server;
-        tcp::socket& to = upwards ? l->server : l->client;
+        tcp::socket& from = upwards ? proxied->client : proxied->server;
+        tcp::socket& to = upwards ? proxied->server : proxied->client;
         std::uint64_t& total = upwards ? sent : received;
         std::uint64_t& budget = upwards ? sent_until_cut : received_until_cut;
         std::array<char, 16 * 1024> chunk;
         for (;;) {
             boost::system::error_code error;
-            auto n = co_await from.async_read_some(
+            auto size = co_await from.async_read_some(
                 asio::buffer(chunk), asio::redirect_error(asio::use_awaitable, error));
             if (error) {
                 boost::system::error_code ignored;
                 if (error == asio::error::eof)
                     to.shutdown(tcp::socket::shutdown_send, ignored);
                 else
-                    l->reset();
+                    proxied->reset();
                 co_return;
             }
             if (pause_each.count() > 0) {
@@ -196,16 +198,16 @@ struct tcp_proxy::impl
             }
             while (paused)
                 co_await flow.async_wait(asio::redirect_error(asio::use_awaitable, error));
-            if (!upwards && l->responses_ended)
+            if (!upwards && proxied->responses_ended)
                 continue; // swallowed: the client has seen the end already
-            const bool last = budget != never && n >= budget;
+            const bool last = budget != never && size >= budget;
             if (last)
-                n = static_cast<std::size_t>(budget);
+                size = static_cast<std::size_t>(budget);
             if (budget != never)
-                budget -= n;
-            total += n;
+                budget -= size;
+            total += size;
             co_await asio::async_write(
-                to, asio::buffer(chunk.data(), n), asio::redirect_error(asio::use_awaitable, error));
+                to, asio::buffer(chunk.data(), size), asio::redirect_error(asio::use_awaitable, error));
             if (last) {
                 budget = never;
                 // Give the other side time to read the bytes, because the reset discards unread data.
@@ -215,7 +217,7 @@ struct tcp_proxy::impl
                 co_return;
             }
             if (error) {
-                l->reset();
+                proxied->reset();
                 co_return;
             }
         }
@@ -303,10 +305,10 @@ void tcp_proxy::set_delay(std::chrono::milliseconds each_way)
 void tcp_proxy::half_close()
 {
     impl_->run_on_loop([this] {
-        for (const auto& l : impl_->links) {
+        for (const auto& proxied : impl_->links) {
             boost::system::error_code ignored;
-            l->responses_ended = true;
-            l->client.shutdown(tcp::socket::shutdown_send, ignored);
+            proxied->responses_ended = true;
+            proxied->client.shutdown(tcp::socket::shutdown_send, ignored);
         }
         return 0;
     });

@@ -96,15 +96,15 @@ std::string catalogue::text(std::string_view language, std::string_view msgid, c
 }
 
 std::string catalogue::text(std::string_view language, std::string_view one, std::string_view many,
-    std::int64_t n, const values& args) const
+    std::int64_t count, const values& args) const
 {
     const std::string id(one);
     // The facet takes an int; a larger number has the same plural form as its last digits.
-    const auto count = static_cast<int>(n % 1'000'000);
-    const auto* found = messages_in(language).get(0, nullptr, id.c_str(), count);
+    const auto last_digits = static_cast<int>(count % 1'000'000);
+    const auto* found = messages_in(language).get(0, nullptr, id.c_str(), last_digits);
     auto all = args;
-    all.emplace_back("n", format_integer(n, language));
-    return fill_placeholders(found != nullptr ? std::string_view(found) : n == 1 ? one : many, all);
+    all.emplace_back("n", format_integer(count, language));
+    return fill_placeholders(found != nullptr ? std::string_view(found) : count == 1 ? one : many, all);
 }
 
 std::optional<std::string> preferred_language(std::string_view accept_language)
@@ -117,11 +117,11 @@ std::optional<std::string> preferred_language(std::string_view accept_language)
         accept_language.remove_prefix(comma == accept_language.npos ? accept_language.size() : comma + 1);
 
         double weight = 1;
-        if (const auto q = range.find(";q="); q != range.npos) {
-            const auto digits = range.substr(q + 3);
+        if (const auto quality_at = range.find(";q="); quality_at != range.npos) {
+            const auto digits = range.substr(quality_at + 3);
             if (std::from_chars(digits.data(), digits.data() + digits.size(), weight).ec != std::errc())
                 weight = 0;
-            range = range.substr(0, q);
+            range = range.substr(0, quality_at);
         }
         const auto first = range.find_first_not_of(' ');
         if (first == range.npos || range.size() < first + 2)
@@ -149,10 +149,10 @@ std::vector<std::string_view> placeholders_in(std::string_view text)
     return out;
 }
 
-std::string format_integer(std::int64_t n, std::string_view language)
+std::string format_integer(std::int64_t number, std::string_view language)
 {
-    auto digits = std::to_string(n);
-    const std::size_t first = n < 0 ? 1 : 0;
+    auto digits = std::to_string(number);
+    const std::size_t first = number < 0 ? 1 : 0;
     const auto count = digits.size() - first;
     const bool english = language == "en";
     // Russian and Ukrainian leave four digits together.

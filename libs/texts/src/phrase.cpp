@@ -10,37 +10,38 @@ namespace {
 using time_writer = std::function<std::string(base::time_point)>;
 
 std::string join_phrases(
-    const localizer& v, const time_writer& time, const std::vector<phrase>& all, std::string_view between);
+    const localizer& tr, const time_writer& time, const std::vector<phrase>& all, std::string_view between);
 
-std::string format_phrase(const localizer& v, const time_writer& time, const phrase& p)
+std::string format_phrase(const localizer& tr, const time_writer& time, const phrase& sentence)
 {
-    values args(p.values.begin(), p.values.end());
-    for (const auto& [name, at] : p.times)
+    values args(sentence.values.begin(), sentence.values.end());
+    for (const auto& [name, at] : sentence.times)
         args.emplace_back(name, time(at));
-    if (!p.list.empty())
-        args.emplace_back("list", join_phrases(v, time, p.list, "; "));
-    if (!p.many.empty())
-        return v.plural(p.text, p.many, p.n, args);
-    const bool quotes_braces = args.empty() && p.text.find('{') != p.text.npos; // they are not placeholders
-    return p.text.empty() || quotes_braces ? p.text : v.text(p.text, args);
+    if (!sentence.list.empty())
+        args.emplace_back("list", join_phrases(tr, time, sentence.list, "; "));
+    if (!sentence.many.empty())
+        return tr.plural(sentence.text, sentence.many, sentence.n, args);
+    const bool quotes_braces =
+        args.empty() && sentence.text.find('{') != sentence.text.npos; // they are not placeholders
+    return sentence.text.empty() || quotes_braces ? sentence.text : tr.text(sentence.text, args);
 }
 
 std::string join_phrases(
-    const localizer& v, const time_writer& time, const std::vector<phrase>& all, std::string_view between)
+    const localizer& tr, const time_writer& time, const std::vector<phrase>& all, std::string_view between)
 {
     std::string out;
     for (const auto& p : all)
-        out.append(out.empty() ? "" : between).append(format_phrase(v, time, p));
+        out.append(out.empty() ? "" : between).append(format_phrase(tr, time, p));
     return out;
 }
 
 nlohmann::json json_of(const std::vector<phrase>& phrases)
 {
     auto out = nlohmann::json::array();
-    for (const auto& p : phrases) {
-        auto& one = out.emplace_back(nlohmann::json{
-            {"text", p.text}, {"many", p.many}, {"n", p.n}, {"values", p.values}, {"list", json_of(p.list)}});
-        for (const auto& [name, at] : p.times)
+    for (const auto& sentence : phrases) {
+        auto& one = out.emplace_back(nlohmann::json{{"text", sentence.text}, {"many", sentence.many},
+            {"n", sentence.n}, {"values", sentence.values}, {"list", json_of(sentence.list)}});
+        for (const auto& [name, at] : sentence.times)
             one["times"][name] = base::to_iso8601(at);
     }
     return out;
@@ -51,33 +52,33 @@ std::vector<phrase> parse_phrases(const nlohmann::json& array)
     std::vector<phrase> out;
     for (const auto& item : array) {
         const auto one = item.is_string() ? nlohmann::json{{"text", item}} : item;
-        auto& p = out.emplace_back();
-        p.text = one.at("text").get<std::string>();
-        p.many = one.value("many", "");
-        p.n = one.value("n", p.n);
-        p.values = one.value("values", p.values);
+        auto& sentence = out.emplace_back();
+        sentence.text = one.at("text").get<std::string>();
+        sentence.many = one.value("many", "");
+        sentence.n = one.value("n", sentence.n);
+        sentence.values = one.value("values", sentence.values);
         for (const auto& [name, at] : one.value("times", phrase::named_values()))
-            p.times[name] = base::parse_iso8601(at).value();
-        p.list = parse_phrases(one.value("list", nlohmann::json::array()));
+            sentence.times[name] = base::parse_iso8601(at).value();
+        sentence.list = parse_phrases(one.value("list", nlohmann::json::array()));
     }
     return out;
 }
 
 } // namespace
 
-std::string translate(const localizer& v, const phrase& p)
+std::string translate(const localizer& tr, const phrase& sentence)
 {
-    return translate(v, std::vector{p});
+    return translate(tr, std::vector{sentence});
 }
 
-std::string translate(const localizer& v, const std::vector<phrase>& sentences)
+std::string translate(const localizer& tr, const std::vector<phrase>& sentences)
 {
-    return join_phrases(v, [&v](base::time_point at) { return v.format_time(at); }, sentences, " ");
+    return join_phrases(tr, [&tr](base::time_point at) { return tr.format_time(at); }, sentences, " ");
 }
 
-std::string in_english(const phrase& p)
+std::string in_english(const phrase& sentence)
 {
-    return in_english(std::vector{p});
+    return in_english(std::vector{sentence});
 }
 
 std::string in_english(const std::vector<phrase>& sentences)

@@ -64,9 +64,9 @@ std::string fix_ukrainian_preposition(std::string text)
 
 } // namespace
 
-std::string localizer::format_day(base::time_point t) const
+std::string localizer::format_day(base::time_point moment) const
 {
-    const auto at = cctz::convert(t, zone_of(locale_));
+    const auto at = cctz::convert(moment, zone_of(locale_));
     return text(
         say("{day} {year}"), {{"day", text(month_name(at.month()), {{"day", std::to_string(at.day())}})},
                                  {"year", std::to_string(at.year())}});
@@ -87,34 +87,35 @@ localizer localizer::in_zone_for(const event_zone& where) const
     return out;
 }
 
-std::string localizer::format_clock(base::time_point t) const
+std::string localizer::format_clock(base::time_point moment) const
 {
-    return cctz::format("%H:%M ", t, zone_of(locale_)) +
-           (is_utc(locale_) ? "UTC" : "(" + format_time_zone(*this, locale_.time_zone, t) + ")");
+    return cctz::format("%H:%M ", moment, zone_of(locale_)) +
+           (is_utc(locale_) ? "UTC" : "(" + format_time_zone(*this, locale_.time_zone, moment) + ")");
 }
 
-std::string localizer::format_event_time(base::time_point t, const event_zone& where) const
+std::string localizer::format_event_time(base::time_point moment, const event_zone& where) const
 {
     const auto there = in_zone_for(where);
-    return there.prepend_date(t, there.format_clock(t));
+    return there.prepend_date(moment, there.format_clock(moment));
 }
 
-std::string localizer::format_time(base::time_point t) const
+std::string localizer::format_time(base::time_point moment) const
 {
-    return prepend_date(t, is_utc(locale_) ? format_clock(t) : cctz::format("%H:%M", t, zone_of(locale_)));
+    return prepend_date(
+        moment, is_utc(locale_) ? format_clock(moment) : cctz::format("%H:%M", moment, zone_of(locale_)));
 }
 
-std::string localizer::prepend_date(base::time_point t, const std::string& time) const
+std::string localizer::prepend_date(base::time_point moment, const std::string& time) const
 {
     const auto zone = zone_of(locale_);
-    const cctz::civil_day at(cctz::convert(t, zone)), today(cctz::convert(now_, zone));
+    const cctz::civil_day at(cctz::convert(moment, zone)), today(cctz::convert(now_, zone));
     if (!has_full_dates_ && at == today)
         return fix_ukrainian_preposition(text(say("today at {time}"), {{"time", time}}));
     if (!has_full_dates_ && at == today - 1)
         return fix_ukrainian_preposition(text(say("yesterday at {time}"), {{"time", time}}));
     const auto date = !has_full_dates_ && at.year() == today.year()
                           ? text(month_name(at.month()), {{"day", std::to_string(at.day())}})
-                          : format_day(t);
+                          : format_day(moment);
     return fix_ukrainian_preposition(text(say("{date} at {time}"), {{"date", date}, {"time", time}}));
 }
 
@@ -123,16 +124,16 @@ std::string localizer::format_expiry(base::time_point end, const event_zone& whe
     return format_last_day(end) != format_day(end) ? format_last_day(end) : format_event_time(end, where);
 }
 
-std::string localizer::time_ago(base::time_point t) const
+std::string localizer::time_ago(base::time_point moment) const
 {
-    const auto seconds = std::chrono::floor<std::chrono::seconds>(now_ - t).count();
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(now_ - moment).count();
     if (seconds < 10)
         return text(say("just now"));
     if (seconds < 60)
         return plural(say("{n} second ago"), say("{n} seconds ago"), seconds);
     if (seconds < 3600)
         return plural(say("{n} minute ago"), say("{n} minutes ago"), seconds / 60);
-    return format_time(t);
+    return format_time(moment);
 }
 
 } // namespace coursegate::texts

@@ -34,16 +34,16 @@ std::span<const city> cities()
     return all_cities;
 }
 
-int offset_of_zone(const std::string& time_zone, base::time_point t)
+int offset_of_zone(const std::string& time_zone, base::time_point moment)
 {
     cctz::time_zone zone;
     cctz::load_time_zone(time_zone, &zone);
-    return zone.lookup(std::chrono::floor<std::chrono::seconds>(t)).offset / 60;
+    return zone.lookup(std::chrono::floor<std::chrono::seconds>(moment)).offset / 60;
 }
 
-std::string format_time_zone(const localizer& tr, const std::string& time_zone, base::time_point t)
+std::string format_time_zone(const localizer& tr, const std::string& time_zone, base::time_point moment)
 {
-    const auto minutes = offset_of_zone(time_zone, t);
+    const auto minutes = offset_of_zone(time_zone, moment);
     std::string offset = "UTC";
     if (minutes != 0)
         offset += (minutes < 0 ? "−" : "+") + std::to_string(std::abs(minutes) / 60);

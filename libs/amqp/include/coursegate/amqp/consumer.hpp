@@ -35,8 +35,8 @@ class consumer final : public async::component
 public:
     // `copies` carries retries, dead letters and probes; it must outlive the consumer. Throws
     // std::logic_error when a subscribed queue is not in the topology or has no dead-letter route.
-    consumer(async::executor ex, settings s, topology t, const events::subscriptions& subs, publisher& copies,
-        handled_callback note = {}, sender_check check_sender = {});
+    consumer(async::executor ex, settings options, topology wanted, const events::subscriptions& subs,
+        publisher& copies, handled_callback note = {}, sender_check check_sender = {});
     ~consumer() override;
 
     std::string_view name() const override { return "rabbitmq-consumer"; }

@@ -27,8 +27,8 @@ struct copy
 class publisher final : public events::publisher, public async::component
 {
 public:
-    // `t`: the queues that copies go to.
-    publisher(async::executor ex, settings s, topology t);
+    // `wanted`: the queues that copies go to.
+    publisher(async::executor ex, settings options, topology wanted);
     ~publisher() override;
 
     std::string_view name() const override { return "rabbitmq-publisher"; }
@@ -38,7 +38,7 @@ public:
     async::health check() const override; // not ok: not connected, or connection.blocked (says which alarm)
 
     async::task<std::vector<events::delivery>> publish(std::vector<events::outgoing> messages) override;
-    async::task<events::delivery> publish_copy(copy c);
+    async::task<events::delivery> publish_copy(copy outgoing);
 
 private:
     struct impl;

@@ -37,7 +37,7 @@ struct queue_state
 class inspector
 {
 public:
-    explicit inspector(const settings& s); // throws base::dependency_down
+    explicit inspector(const settings& options); // throws base::dependency_down
     ~inspector();
 
     // Messages ready in a queue; nullopt when the queue does not exist. Full name with prefix.
@@ -56,7 +56,7 @@ public:
     std::vector<dead_letter> drain(const std::string& queue, std::size_t limit);
 
     // Publishes one message to the events exchange on a new connection; true when confirmed and routed.
-    bool publish(const std::string& routing_key, const copy& c);
+    bool publish(const std::string& routing_key, const copy& outgoing);
 
 private:
     struct impl;

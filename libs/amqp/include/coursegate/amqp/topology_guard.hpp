@@ -24,7 +24,7 @@ public:
     // How often to call find_missing() and find_unbound(). Publishers keep sent events for longer than this interval.
     static constexpr std::chrono::seconds check_interval{15};
 
-    topology_guard(settings s, topology t);
+    topology_guard(settings options, topology wanted);
     ~topology_guard();
 
     enum class scope

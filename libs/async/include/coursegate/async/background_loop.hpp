@@ -32,10 +32,10 @@ public:
     // Returns how long to sleep before the next step, unless woken. Zero means that more work is waiting.
     using step = std::function<task<std::chrono::microseconds>()>;
 
-    loop(executor ex, std::string name, step s);
+    loop(executor ex, std::string name, step body);
 
     // How long a successful step may be overdue before check() is not ok. The default is a minute.
-    void set_stall_timeout(std::chrono::milliseconds p) { stall_timeout_ = p; }
+    void set_stall_timeout(std::chrono::milliseconds timeout) { stall_timeout_ = timeout; }
 
     // A wake-up during a step starts another step afterwards.
     void wake() const { woken_->set(); }
@@ -76,7 +76,7 @@ class loops
 public:
     explicit loops(executor ex) : executor_(std::move(ex)) {}
 
-    loop& add(std::string name, loop::step s); // before start()
+    loop& add(std::string name, loop::step body); // before start()
 
     task<void> start();
     task<void> stop();

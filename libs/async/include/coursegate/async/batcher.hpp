@@ -64,7 +64,7 @@ public:
 private:
     struct pending_item
     {
-        pending_item(const executor& ex, Item i) : item(std::move(i)), called(ex) {}
+        pending_item(const executor& ex, Item submitted) : item(std::move(submitted)), called(ex) {}
         Item item;
         signal called;
         bool leads = false; // this caller starts a batch, and its item is in that batch only
@@ -126,20 +126,20 @@ private:
         catch (...) {
             error = std::current_exception();
         }
-        for (const auto& s : batch) {
+        for (const auto& pending : batch) {
             try {
                 if (error && isolates) {
-                    std::vector<Item> alone{s->item};
+                    std::vector<Item> alone{pending->item};
                     co_await work_(std::move(alone));
                 }
                 else
-                    s->error = error;
+                    pending->error = error;
             }
             catch (...) { // a cancelled leader, too: no caller is left waiting
-                s->error = std::current_exception();
+                pending->error = std::current_exception();
             }
-            s->finished = true;
-            s->called.set();
+            pending->finished = true;
+            pending->called.set();
         }
     }
 

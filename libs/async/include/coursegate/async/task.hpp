@@ -17,7 +17,7 @@ using task = boost::asio::awaitable<T>;
 using executor = boost::asio::any_io_executor;
 
 // Suspends the calling coroutine. A cancelled wait throws boost::system::system_error(operation_aborted).
-task<void> sleep_for(std::chrono::microseconds d);
+task<void> sleep_for(std::chrono::microseconds duration);
 
 // The executor the calling coroutine runs on.
 task<executor> this_executor();

@@ -39,7 +39,7 @@ struct thread_pool_settings
 class thread_pool final : public component
 {
 public:
-    explicit thread_pool(thread_pool_settings s);
+    explicit thread_pool(thread_pool_settings options);
     ~thread_pool() override;
 
     // Throws busy, or what `work` threw.

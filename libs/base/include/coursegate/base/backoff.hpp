@@ -16,7 +16,7 @@ public:
     };
 
     backoff() = default;
-    explicit backoff(limits l) : limits_(l) {}
+    explicit backoff(limits bounds) : limits_(bounds) {}
 
     std::chrono::milliseconds
     next(); // between half the step and the step; the step doubles up to `max_delay`

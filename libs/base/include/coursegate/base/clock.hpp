@@ -25,7 +25,7 @@ const clock& system_clock();
 time_point now(); // system_clock().now()
 
 // "2026-01-02T03:04:05.678901Z", fraction always 6 digits.
-std::string to_iso8601(time_point t);
+std::string to_iso8601(time_point time);
 
 // Accepts 0 to 9 fraction digits and "Z" or "+hh:mm". errc::malformed otherwise.
 result<time_point> parse_iso8601(std::string_view text);

@@ -39,7 +39,7 @@ enum class errc
 };
 
 const std::error_category& base_category() noexcept;
-std::error_code make_error_code(errc e) noexcept;
+std::error_code make_error_code(errc code) noexcept;
 
 } // namespace coursegate::base
 

@@ -18,11 +18,12 @@ enum class currency
     ton,
     stars, // Telegram's
 };
-std::string_view to_string(currency c); // "RUB", …, "XTR" for Stars: as in the database and at providers
+std::string_view to_string(
+    currency denomination); // "RUB", …, "XTR" for Stars: as in the database and at providers
 std::optional<currency> parse_currency(std::string_view word);
 
 // The number of decimal places: 2 for roubles, 6 for USDT, 9 for TON, 0 for Stars.
-int decimals_of(currency c);
+int decimals_of(currency denomination);
 
 struct money
 {
@@ -34,12 +35,12 @@ struct money
 
 // Parses a plain decimal, as the API and providers write it: "1500", "1500.5". Nothing for any other
 // text: a sign, a comma, more decimal places than the currency has, more than 10^15 parts.
-std::optional<money> parse_money(std::string_view text, currency c);
+std::optional<money> parse_money(std::string_view text, currency denomination);
 
 // For providers: "1500.00", "2.6" of USDT, "250" of Stars.
-std::string to_decimal_string(const money& m);
+std::string to_decimal_string(const money& amount);
 
 // For people: "1 500 ₽", "1 500,50 ₽" and "€12.50" as `language` writes them, with spaces that don't break.
-std::string format_money(const money& m, std::string_view language);
+std::string format_money(const money& amount, std::string_view language);
 
 } // namespace coursegate::base

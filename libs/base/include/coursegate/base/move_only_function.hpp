@@ -17,8 +17,8 @@ class move_only_function<R(Arguments...)>
 public:
     template <class F>
         requires(!std::is_same_v<F, move_only_function> && std::is_invocable_r_v<R, F&, Arguments...>)
-    move_only_function(F f) // NOLINT(google-explicit-constructor): converts as std::function does
-        : target_(new F(std::move(f))), call_(call<F>), destroy_(destroy<F>)
+    move_only_function(F callable) // NOLINT(google-explicit-constructor): converts as std::function does
+        : target_(new F(std::move(callable))), call_(call<F>), destroy_(destroy<F>)
     {}
     move_only_function(move_only_function&& other) noexcept
         : target_(std::exchange(other.target_, nullptr)), call_(other.call_), destroy_(other.destroy_)

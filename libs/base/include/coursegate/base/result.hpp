@@ -13,7 +13,7 @@ template <class T>
 using result = boost::system::result<T, error>;
 
 // Called by result::value() on an error; found by argument-dependent lookup.
-[[noreturn]] void throw_exception_from_error(const error& e, const boost::source_location&);
+[[noreturn]] void throw_exception_from_error(const error& failure, const boost::source_location&);
 
 // return base::fail(errc::x, "sentence");
 template <class Errc>

@@ -27,6 +27,6 @@ private:
 };
 
 // Constant-time comparison of bytes from outside with a secret of ours.
-bool equal_in_constant_time(std::string_view a, std::string_view b);
+bool equal_in_constant_time(std::string_view left, std::string_view right);
 
 } // namespace coursegate::base

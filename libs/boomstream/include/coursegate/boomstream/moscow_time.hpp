@@ -12,7 +12,7 @@
 namespace coursegate::boomstream {
 
 // "2100-12-12 23:59:59", whole seconds (a fraction is cut off).
-std::string format_moscow_time(base::time_point t);
+std::string format_moscow_time(base::time_point moment);
 
 // "YYYY-MM-DD HH:MM:SS", or "YYYY-MM-DD", which Boomstream reads as 23:59:59 of that day. Empty and
 // "0000-00-00 00:00:00" mean that there is no end: nullopt. base::errc::malformed otherwise.

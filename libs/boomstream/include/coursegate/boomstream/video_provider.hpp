@@ -29,7 +29,7 @@ enum class outcome
     other_code,    // the provider keeps another code for this email, so our code opens nothing
 };
 BOOST_DESCRIBE_ENUM(outcome, not_sent, circuit_open, busy, rejected, misconfigured, unknown, other_code)
-std::string_view to_string(outcome o);
+std::string_view to_string(outcome value);
 
 struct call_error
 {
@@ -38,7 +38,7 @@ struct call_error
     std::optional<std::chrono::milliseconds> wait;
     bool needs_person = false; // rejected, because the provider does not know what the call names
 };
-[[noreturn]] void throw_exception_from_error(const call_error& r, const boost::source_location&);
+[[noreturn]] void throw_exception_from_error(const call_error& failure, const boost::source_location&);
 
 template <class T>
 using call_result = boost::system::result<T, call_error>;
@@ -94,11 +94,11 @@ public:
 
     // Makes the student a buyer. Idempotent for the same hash. If we crash between sending the request and reading the
     // response, the buyer stays `requested`; after request_deadline, the call is repeated.
-    virtual async::task<call_result<granted>> grant(access a) = 0;
+    virtual async::task<call_result<granted>> grant(access wanted) = 0;
 
     // Moves the end of an existing buyer's access, and allows new devices if `activations` is set.
     // Idempotent.
-    virtual async::task<call_result<granted>> extend(access a) = 0;
+    virtual async::task<call_result<granted>> extend(access wanted) = 0;
 
     // Deletes the buyer; succeeds if the buyer does not exist. Crash behaviour as in grant().
     virtual async::task<call_result<void>> revoke(

@@ -33,7 +33,7 @@ enum class errc
     circuit_open, // the provider failed too often lately (its circuit is open)
 };
 const std::error_category& budget_category() noexcept;
-std::error_code make_error_code(errc e) noexcept;
+std::error_code make_error_code(errc code) noexcept;
 
 // A permit for one call in flight, released on destruction. Hold it until the response is processed, so that
 // there are never more responses in memory than calls allowed at once. May outlive the budget.
@@ -59,7 +59,7 @@ public:
     priority_index(std::size_t position) : index_(position) {}
     template <class Enum>
         requires std::is_enum_v<Enum>
-    priority_index(Enum e) : index_(static_cast<std::size_t>(e))
+    priority_index(Enum priority) : index_(static_cast<std::size_t>(priority))
     {}
     operator std::size_t() const { return index_; }
 
@@ -79,7 +79,7 @@ public:
 
     // The provider asked for a pause: no instance starts a call for this long. If the database is down, only
     // this instance pauses, and the other instances learn of the pause from the provider.
-    virtual async::task<void> pause(std::chrono::milliseconds d) = 0;
+    virtual async::task<void> pause(std::chrono::milliseconds duration) = 0;
 };
 
 // A group of callers with the same priority and timeouts.
@@ -122,11 +122,11 @@ struct permits
 class call_budget final : public rate_limiter, public async::component
 {
 public:
-    call_budget(async::executor ex, db::pool& db, settings s);
+    call_budget(async::executor ex, db::pool& db, settings options);
     ~call_budget() override;
 
     async::task<base::result<permit>> acquire(priority_index priority) override;
-    async::task<void> pause(std::chrono::milliseconds d) override;
+    async::task<void> pause(std::chrono::milliseconds duration) override;
 
     // Takes up to `limit` calls without waiting. Release each call with finish_call() or return_unused(). Throws
     // base::dependency_down.

@@ -25,7 +25,7 @@ using day_formatter = std::function<std::string(base::time_point)>;
 
 // `link_stepik` is where students link a Stepik account themselves; empty: they are told to ask an admin, who
 // can always do it.
-access_explanation explain_access(const texts::localizer& tr, const access_trail& trail, stage s,
+access_explanation explain_access(const texts::localizer& tr, const access_trail& trail, stage current_stage,
     const day_formatter& day = {}, std::string_view link_stepik = {});
 
 // Says when a purchase or a gift has ended. There is no action if nothing is for sale.
@@ -33,14 +33,14 @@ access_explanation explain_expired_access(const texts::localizer& tr, const expi
 
 // Explains that the course is closed for the student, with the author's message.
 access_explanation explain_closure(
-    const texts::localizer& tr, const course& c, const course_closure& closure);
+    const texts::localizer& tr, const course& course, const course_closure& closure);
 
 // "The video will not unlock before 5 January 2027 at 09:00 (Moscow, UTC+3)." for a lesson that has a date ahead and whose
 // rule is not met yet; else empty. explain_access() includes it.
 std::string unlock_date_note(const texts::localizer& tr, const access_trail& trail);
 
 // For a course whose access ends within a week, or has ended: "Videos available until 5 January 2027"; else empty.
-std::string access_expiry_text(const texts::localizer& tr, const course& c);
+std::string access_expiry_text(const texts::localizer& tr, const course& course);
 
 // For a student who has no course at all.
 access_explanation explain_no_courses(

@@ -216,18 +216,18 @@ BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, course_closed, no_video,
     stepik_unreadable, purchase_required, steps_missing, waiting_for_review, no_attempts_left, tasks_not_open,
     tasks_closed, waits_for_days, scheduled, waits_for_previous, waits_for_author, cannot_be_passed,
     not_in_course, pending, requested, retrying, needs_author, video_unavailable, being_decided)
-std::string_view to_string(stage s);
+std::string_view to_string(stage current_stage);
 
 stage stage_of(const access_trail& trail);
 
 // The lesson is not passed, and none of its tasks can be solved now.
-bool is_blocked_by_tasks(stage s);
+bool is_blocked_by_tasks(stage current_stage);
 
 // What boomstream-grant decided last, in one English sentence for staff.
-std::string describe_decision(const access_trail& trail, const trail_decision& d);
+std::string describe_decision(const access_trail& trail, const trail_decision& decision);
 
 // The queues where the next step of this stage waits; empty if no message is in flight.
-std::vector<std::string> queues_for_stage(stage s);
+std::vector<std::string> queues_for_stage(stage current_stage);
 
 // When the rule after_days unlocks the lesson; empty without such a rule or a date of joining.
 std::optional<base::time_point> unlock_date(const access_trail& trail);

@@ -80,7 +80,7 @@ BOOST_DESCRIBE_ENUM(reason, passed, sent_for_review, always, enrolled, with_prev
     previous_not_open, module_not_open, not_enrolled, too_early, scheduled, waits_for_author, locked_manually,
     not_in_course, no_stepik_account, left_course, teaches, access_ended, course_closed, no_video,
     no_subscription, no_account, no_code, course_paused)
-std::string_view to_string(reason r);
+std::string_view to_string(reason value);
 std::optional<reason> parse_reason(std::string_view word);
 
 // --- Input ------------------------------------------------------------------------------------------

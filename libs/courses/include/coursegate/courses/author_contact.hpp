@@ -13,6 +13,6 @@ struct author_contact
     std::string link;  // mailto:…, https://…; without a contact, the path of our own form
 };
 
-author_contact contact_of(const course& c);
+author_contact contact_of(const course& course);
 
 } // namespace coursegate::courses

@@ -30,6 +30,6 @@ struct certificate_view
 };
 
 std::optional<certificate_view> make_certificate_view(
-    const texts::localizer& tr, const std::optional<course_certificate>& c);
+    const texts::localizer& tr, const std::optional<course_certificate>& certificate);
 
 } // namespace coursegate::courses

@@ -97,10 +97,10 @@ struct media_part
     bool awaits_replacement() const { return !was_ready && !previous_videos.empty(); }
 
     // Compares only the fields that authors set.
-    bool operator==(const media_part& o) const
+    bool operator==(const media_part& other) const
     {
-        return lesson_id == o.lesson_id && part == o.part && boom_media == o.boom_media &&
-               subscription_code == o.subscription_code && title == o.title;
+        return lesson_id == other.lesson_id && part == other.part && boom_media == other.boom_media &&
+               subscription_code == other.subscription_code && title == other.title;
     }
 };
 
@@ -134,6 +134,6 @@ struct governing_rule
 
 // The rule as boomstream-grant applies it. A lesson without tasks unlocks with the previous lesson, unless the author
 // set a rule on that lesson itself, or a rule other than on_pass on its module or course.
-governing_rule rule_for(const lesson& l, const std::vector<access_rule>& rules);
+governing_rule rule_for(const lesson& target, const std::vector<access_rule>& rules);
 
 } // namespace coursegate::courses

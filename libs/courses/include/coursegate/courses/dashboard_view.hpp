@@ -78,7 +78,7 @@ struct expired_access_view
 };
 
 std::optional<expired_access_view> make_expired_access_view(
-    const texts::localizer& tr, const student_course& c);
+    const texts::localizer& tr, const student_course& studied);
 
 // The buttons of a course's card.
 enum class course_action
@@ -139,6 +139,6 @@ dashboard_view make_dashboard_view(
     const texts::localizer& tr, const student_snapshot& snapshot, std::string_view link_stepik);
 // The same of one course of `snapshot`.
 course_view make_course_view(
-    const texts::localizer& tr, const student_snapshot& snapshot, const student_course& c);
+    const texts::localizer& tr, const student_snapshot& snapshot, const student_course& studied);
 
 } // namespace coursegate::courses

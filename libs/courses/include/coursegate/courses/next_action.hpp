@@ -36,7 +36,7 @@ struct next_action
 };
 
 // The order of courses: those with something to study, then by deadline, then by the latest activity.
-bool comes_before(const next_action& a, const next_action& b);
+bool comes_before(const next_action& left, const next_action& right);
 
 // Chooses within one course, for callers that visit its lessons anyway.
 class next_action_chooser

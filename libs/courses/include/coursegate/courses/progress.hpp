@@ -27,6 +27,6 @@ struct progress_count
 };
 
 // What Stepik would add for a student whose progress counts videos; empty if it would add nothing.
-std::string stepik_benefit_text(const texts::localizer& tr, const student_course& c);
+std::string stepik_benefit_text(const texts::localizer& tr, const student_course& studied);
 
 } // namespace coursegate::courses

@@ -9,7 +9,7 @@
 namespace coursegate::courses {
 
 // The counterpart of the sentence of explain_access().
-std::string explain_access_to_staff(const texts::localizer& tr, access_trail trail, stage s);
+std::string explain_access_to_staff(const texts::localizer& tr, access_trail trail, stage current_stage);
 
 // The stored reason of a change. One that Coursegate wrote is translated, and one that a person typed is not.
 std::string describe_stored_reason(const texts::localizer& tr, const std::string& reason);

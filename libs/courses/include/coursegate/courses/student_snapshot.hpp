@@ -52,11 +52,11 @@ private:
     async::batcher<std::shared_ptr<pending_load>> batcher_; // shared: the entry outlives a cancelled caller
 };
 
-std::string_view style_of(display_state l);       // the class of its color
-std::string_view state_label_of(display_state l); // a translatable text
+std::string_view style_of(display_state state);       // the class of its color
+std::string_view state_label_of(display_state state); // a translatable text
 // The symbol in icons.svg and the label of the stage's display state. A lesson without a video has its own.
-std::string_view icon_of(stage s);
-std::string_view state_label_of(stage s);
+std::string_view icon_of(stage current_stage);
+std::string_view state_label_of(stage current_stage);
 
 // One lesson that the student is shown.
 struct visible_lesson
@@ -68,14 +68,14 @@ struct visible_lesson
 };
 
 // The facts about the student that evaluate_access() needs.
-student_status student_status_of(const trail_student& who, const student_course& c);
+student_status student_status_of(const trail_student& who, const student_course& studied);
 
 // Since when no video of the course is unlocked for the student because access has ended; empty: it has not.
-std::optional<base::time_point> access_expired_at(const student_course& c, base::time_point now);
+std::optional<base::time_point> access_expired_at(const student_course& studied, base::time_point now);
 
 // access_expiry_text() of access_explanation.hpp for a whole course, with the student's own end. Of a closed
 // course it says that.
-std::string access_expiry_text(const texts::localizer& tr, const student_course& c);
+std::string access_expiry_text(const texts::localizer& tr, const student_course& studied);
 
 // Decides whether this student may access this lesson. `trail` must name the student, the course and the lesson. Reads the
 // current facts and stores the verdict in `trail`.
@@ -83,7 +83,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& trail);
 
 // Calls `show` for each lesson of the course, in order. Skips a lesson that has left the course and is not unlocked,
 // unless its id is `named`.
-void for_each_lesson(const student_snapshot& snapshot, const student_course& c,
+void for_each_lesson(const student_snapshot& snapshot, const student_course& studied,
     const std::function<void(const visible_lesson&)>& show, std::int64_t named = 0);
 
 } // namespace coursegate::courses

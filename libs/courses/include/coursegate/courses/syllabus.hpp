@@ -51,7 +51,7 @@ class syllabus_cache
 {
 public:
     std::shared_ptr<const syllabus> find(std::int64_t course_id, const std::string& version) const;
-    void put(std::int64_t course_id, const std::string& version, std::shared_ptr<const syllabus> s);
+    void put(std::int64_t course_id, const std::string& version, std::shared_ptr<const syllabus> contents);
 
 private:
     struct cache_entry
@@ -66,7 +66,7 @@ private:
 // Reads the syllabus with a few statements. Caches it if `version` is still current afterwards, because then
 // nothing changed between the statements.
 std::shared_ptr<const syllabus> read_syllabus(
-    db::transaction& tx, const course& c, const std::string& version);
+    db::transaction& tx, const course& course, const std::string& version);
 
 // The current syllabus, with one statement if it is cached.
 std::shared_ptr<const syllabus> load_syllabus(db::transaction& tx, std::int64_t course_id);

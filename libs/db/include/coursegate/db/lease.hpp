@@ -26,11 +26,11 @@ struct lease
 std::optional<lease> acquire_lease(
     transaction& tx, const std::string& name, const std::string& holder, std::chrono::milliseconds ttl);
 
-// Fencing: true when `l` is still the current term. Locks the row until the transaction ends, so that a write
+// Fencing: true when `held` is still the current term. Locks the row until the transaction ends, so that a write
 // in the same transaction can't be overtaken by a new leader.
-bool is_still_leader(transaction& tx, const lease& l);
+bool is_still_leader(transaction& tx, const lease& held);
 
 // Releases the lease at once (clean stop).
-void release_lease(transaction& tx, const lease& l);
+void release_lease(transaction& tx, const lease& held);
 
 } // namespace coursegate::db

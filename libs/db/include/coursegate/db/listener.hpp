@@ -18,8 +18,8 @@ namespace coursegate::db {
 class listener final : public async::component
 {
 public:
-    listener(
-        async::executor ex, settings s, std::chrono::milliseconds ping_after_idle = std::chrono::seconds(30));
+    listener(async::executor ex, settings options,
+        std::chrono::milliseconds ping_after_idle = std::chrono::seconds(30));
     ~listener() override;
 
     // Before start(). `wake` is posted to the executor; calls for one channel may be merged.

@@ -92,7 +92,7 @@ inline constexpr std::chrono::seconds fallback_interval{60};
 class pool final : public async::component
 {
 public:
-    pool(async::executor ex, settings s);
+    pool(async::executor ex, settings options);
     ~pool() override;
 
     std::string_view name() const override { return "postgresql"; }
@@ -182,7 +182,7 @@ private:
 class session
 {
 public:
-    explicit session(const settings& s); // throws unavailable, base::bad_configuration
+    explicit session(const settings& options); // throws unavailable, base::bad_configuration
     ~session();
 
     template <class F>

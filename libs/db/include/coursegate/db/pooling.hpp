@@ -13,6 +13,6 @@ enum class pooling
 };
 
 // Opens one connection, or two behind a pooler, and leaves no state in them. Throws db::unavailable.
-pooling detect_pooling(const settings& s);
+pooling detect_pooling(const settings& configured);
 
 } // namespace coursegate::db

@@ -31,30 +31,30 @@ class param
 public:
     param(std::nullopt_t) {}
     param(std::nullptr_t) {}
-    param(bool v) : text_(v ? "t" : "f") {}
+    param(bool value) : text_(value ? "t" : "f") {}
     template <std::integral I>
         requires(!std::same_as<I, bool>)
-    param(I v) : text_(std::to_string(v))
+    param(I value) : text_(std::to_string(value))
     {}
-    param(double v);
-    param(std::string_view v) : text_(std::string(v)) {}
-    param(const std::string& v) : text_(v) {}
-    param(std::string&& v) : text_(std::move(v)) {}
-    param(const char* v) : text_(v) {}
+    param(double value);
+    param(std::string_view value) : text_(std::string(value)) {}
+    param(const std::string& value) : text_(value) {}
+    param(std::string&& value) : text_(std::move(value)) {}
+    param(const char* value) : text_(value) {}
     template <base::described_enum E>
-    param(E v) : text_(base::name_of(v))
+    param(E value) : text_(base::name_of(value))
     {}
-    param(const base::uuid& v) : text_(base::to_string(v)) {}
-    param(base::time_point v);                 // time_point::max() and min() are 'infinity' and '-infinity'
-    param(const std::vector<std::int64_t>& v); // bigint[]
-    param(const std::vector<std::string>& v);  // text[]
-    param(const std::vector<base::uuid>& v);   // uuid[]
-    param(const std::vector<bool>& v);         // boolean[]
+    param(const base::uuid& value) : text_(base::to_string(value)) {}
+    param(base::time_point value); // time_point::max() and min() are 'infinity' and '-infinity'
+    param(const std::vector<std::int64_t>& values); // bigint[]
+    param(const std::vector<std::string>& values);  // text[]
+    param(const std::vector<base::uuid>& values);   // uuid[]
+    param(const std::vector<bool>& values);         // boolean[]
     template <class T>
-    param(const std::optional<T>& v)
+    param(const std::optional<T>& value)
     {
-        if (v)
-            *this = param(*v);
+        if (value)
+            *this = param(*value);
     }
 
     const std::optional<std::string>& text() const { return text_; }
@@ -66,9 +66,9 @@ private:
 // Raw bytes (an encrypted value, an HMAC) as a bytea parameter.
 param bytea_param(std::string_view raw);
 // timestamptz[] with NULLs.
-param timestamp_array(const std::vector<std::optional<base::time_point>>& v);
+param timestamp_array(const std::vector<std::optional<base::time_point>>& values);
 // bytea[].
-param bytea_array_param(const std::vector<std::string>& v);
+param bytea_array_param(const std::vector<std::string>& values);
 
 // Reading a field. Throws std::logic_error naming the column when it is missing, NULL or does not fit (a bug,
 // not an outcome). bigint[] and text[] with NULL elements don't fit; the rows of a bigint[][] follow each
@@ -127,18 +127,18 @@ public:
     // PostgreSQL can't hold; other errors end the transaction (see pool). Catching what it throws does not save the
     // transaction: the server has already given it up, and transact() throws the first error again.
     template <class... P>
-    pqxx::result exec(const statement& s, const P&... params)
+    pqxx::result exec(const statement& query, const P&... params)
     {
-        return exec_list(s, {param(params)...});
+        return exec_list(query, {param(params)...});
     }
-    pqxx::result exec_list(const statement& s, const std::vector<param>& params);
+    pqxx::result exec_list(const statement& query, const std::vector<param>& params);
 
     // For a statement whose result nobody reads. It runs in its order, but is sent with the next statement or with
     // COMMIT, which saves its round trip. So its error is thrown there.
     template <class... P>
-    void exec_deferred(const statement& s, const P&... params)
+    void exec_deferred(const statement& query, const P&... params)
     {
-        defer_list(s, {param(params)...});
+        defer_list(query, {param(params)...});
     }
 
     // Runs several independent prepared statements in one round trip: with a remote server, round trips cost
@@ -187,7 +187,7 @@ public:
     struct access; // for libs/db itself
 private:
     transaction() = default;
-    void defer_list(const statement& s, const std::vector<param>& params);
+    void defer_list(const statement& query, const std::vector<param>& params);
     std::shared_ptr<void> find_attached(std::type_index type) const;
     template <class Call>
     auto run_recording_error(std::string_view name, Call call); // remembers its first error

@@ -16,10 +16,10 @@ struct access_ended
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.time("access_until", access_until);
+        members.id("course_id", course_id);
+        members.time("access_until", access_until);
     }
 };
 

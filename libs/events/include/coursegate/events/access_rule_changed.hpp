@@ -18,11 +18,11 @@ struct access_rule_changed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.one_of("scope", scope, {"course", "module", "lesson"});
-        m.id("scope_id", scope_id);
+        members.id("course_id", course_id);
+        members.one_of("scope", scope, {"course", "module", "lesson"});
+        members.id("scope_id", scope_id);
     }
 };
 

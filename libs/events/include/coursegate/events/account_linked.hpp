@@ -17,11 +17,11 @@ struct account_linked
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("user_id", user_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.uuid("merged_into", merged_into);
+        members.uuid("user_id", user_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.uuid("merged_into", merged_into);
     }
 };
 

@@ -23,16 +23,16 @@ struct audit_completed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.id("course_id", course_id);
-        m.flag("dry_run", dry_run);
-        m.count("missing", missing);
-        m.count("extra", extra);
-        m.count("wrong_expiry_count", wrong_expiry_count);
-        m.count("repaired", repaired);
-        m.time("finished_at", finished_at);
+        members.uuid("request_id", request_id);
+        members.id("course_id", course_id);
+        members.flag("dry_run", dry_run);
+        members.count("missing", missing);
+        members.count("extra", extra);
+        members.count("wrong_expiry_count", wrong_expiry_count);
+        members.count("repaired", repaired);
+        members.time("finished_at", finished_at);
     }
 };
 

@@ -26,20 +26,20 @@ struct audit_entry_created
     base::time_point done_at{};
 
     std::string subject() const { return target; }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.text("actor", actor);
-        m.text("on_behalf_of", on_behalf_of);
-        m.text("action", action);
-        m.text("target", target);
-        m.json("before", before);
-        m.json("after", after);
-        m.text("reason", reason);
-        m.text("request_id", request_id);
-        m.text("address", address);
-        m.uuid("api_key_id", api_key_id);
-        m.text("via_daemon", via_daemon);
-        m.time("done_at", done_at);
+        members.text("actor", actor);
+        members.text("on_behalf_of", on_behalf_of);
+        members.text("action", action);
+        members.text("target", target);
+        members.json("before", before);
+        members.json("after", after);
+        members.text("reason", reason);
+        members.text("request_id", request_id);
+        members.text("address", address);
+        members.uuid("api_key_id", api_key_id);
+        members.text("via_daemon", via_daemon);
+        members.time("done_at", done_at);
     }
 };
 

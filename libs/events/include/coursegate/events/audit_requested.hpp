@@ -19,13 +19,13 @@ struct audit_requested
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.id("course_id", course_id);
-        m.flag("dry_run", dry_run);
-        m.count("max_repairs", max_repairs);
-        m.text("actor", actor);
+        members.uuid("request_id", request_id);
+        members.id("course_id", course_id);
+        members.flag("dry_run", dry_run);
+        members.count("max_repairs", max_repairs);
+        members.text("actor", actor);
     }
 };
 

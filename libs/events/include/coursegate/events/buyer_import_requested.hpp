@@ -24,15 +24,15 @@ struct buyer_import_requested
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.id("course_id", course_id);
-        m.one_of("resolution", resolution, {"keep", "rules", "leave"});
-        m.text("buyer_id", buyer_id);
-        m.text("user_id", user_id);
-        m.text("actor", actor);
-        m.text("reason", reason);
+        members.uuid("request_id", request_id);
+        members.id("course_id", course_id);
+        members.one_of("resolution", resolution, {"keep", "rules", "leave"});
+        members.text("buyer_id", buyer_id);
+        members.text("user_id", user_id);
+        members.text("actor", actor);
+        members.text("reason", reason);
     }
 };
 

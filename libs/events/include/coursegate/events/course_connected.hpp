@@ -17,10 +17,10 @@ struct course_connected
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.one_of("source", source, {"environment", "admin"});
+        members.id("course_id", course_id);
+        members.one_of("source", source, {"environment", "admin"});
     }
 };
 

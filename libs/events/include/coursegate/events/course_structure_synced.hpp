@@ -26,16 +26,16 @@ struct course_structure_synced
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.count("module_count", modules);
-        m.count("lesson_count", lessons);
-        m.count("step_count", steps);
-        m.ids("lessons_without_tasks", lessons_without_tasks);
-        m.ids("added_lesson_ids", added_lesson_ids);
-        m.ids("moved_lesson_ids", moved_lesson_ids);
-        m.ids("removed_lesson_ids", removed_lesson_ids);
+        members.id("course_id", course_id);
+        members.count("module_count", modules);
+        members.count("lesson_count", lessons);
+        members.count("step_count", steps);
+        members.ids("lessons_without_tasks", lessons_without_tasks);
+        members.ids("added_lesson_ids", added_lesson_ids);
+        members.ids("moved_lesson_ids", moved_lesson_ids);
+        members.ids("removed_lesson_ids", removed_lesson_ids);
     }
 };
 

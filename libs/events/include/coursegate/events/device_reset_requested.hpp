@@ -20,13 +20,13 @@ struct device_reset_requested
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
-        m.id("lesson_id", lesson_id);
-        m.text("actor", actor);
+        members.uuid("request_id", request_id);
+        members.uuid("user_id", user_id);
+        members.id("course_id", course_id);
+        members.id("lesson_id", lesson_id);
+        members.text("actor", actor);
     }
 };
 

@@ -18,10 +18,10 @@ struct entitlement_changed
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
+        members.uuid("user_id", user_id);
+        members.id("course_id", course_id);
     }
 };
 

@@ -23,7 +23,7 @@ enum class errc
     unknown_type, // this daemon has no handler for this type and version
 };
 const std::error_category& events_category() noexcept;
-std::error_code make_error_code(errc e) noexcept;
+std::error_code make_error_code(errc code) noexcept;
 
 // Who asked and why: copied from the message or request that caused an event into the event.
 struct cause

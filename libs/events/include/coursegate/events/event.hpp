@@ -6,7 +6,7 @@
 //       static constexpr int version = 1;
 //       …fields…
 //       std::string subject() const;
-//       void list(auto& m) { … } // names each field once, for writing and reading
+//       void list(auto& members) { … } // names each field once, for writing and reading
 //   };
 #pragma once
 
@@ -20,7 +20,7 @@
 namespace coursegate::events {
 
 template <class E>
-concept event = requires(const E& e) {
+concept event = requires(const E& payload) {
     {
         E::type
     } -> std::convertible_to<std::string_view>;
@@ -28,7 +28,7 @@ concept event = requires(const E& e) {
         E::version
     } -> std::convertible_to<int>;
     {
-        e.subject()
+        payload.subject()
     } -> std::convertible_to<std::string>;
 };
 
@@ -37,10 +37,10 @@ std::string serialize_fields(const std::function<void(field_codec&)>& list);
 base::result<void> parse_fields(std::string_view data, const std::function<void(field_codec&)>& list);
 } // namespace detail
 
-// A new envelope (fresh id, time now) around `e`. `source` is the service's name without the slash. An event
+// A new envelope (fresh id, time now) around `payload`. `source` is the service's name without the slash. An event
 // whose cause has no trace starts a new trace, so that every resulting log line carries the same trace id.
 template <event E>
-envelope wrap(std::string_view source, const E& e, const cause& because = {})
+envelope wrap(std::string_view source, const E& payload, const cause& because = {})
 {
     envelope out;
     out.id = base::new_uuid();
@@ -48,10 +48,10 @@ envelope wrap(std::string_view source, const E& e, const cause& because = {})
     out.type = std::string(E::type);
     out.version = E::version;
     out.time = base::now();
-    out.subject = e.subject();
+    out.subject = payload.subject();
     out.correlation_id = because.correlation_id.empty() ? base::to_string(out.id) : because.correlation_id;
     out.traceparent = because.traceparent.empty() ? base::new_traceparent() : because.traceparent;
-    out.data = detail::serialize_fields([copy = e](field_codec& m) mutable { copy.list(m); });
+    out.data = detail::serialize_fields([copy = payload](field_codec& m) mutable { copy.list(m); });
     return out;
 }
 

@@ -17,12 +17,12 @@ struct free_order_requested
     base::uuid staff_id{}; // who added the guest
 
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("order_id", order_id);
-        m.uuid("product_id", product_id);
-        m.uuid("user_id", user_id);
-        m.uuid("staff_id", staff_id);
+        members.uuid("order_id", order_id);
+        members.uuid("product_id", product_id);
+        members.uuid("user_id", user_id);
+        members.uuid("staff_id", staff_id);
     }
 };
 

@@ -15,7 +15,7 @@ struct gift_list_changed
     std::string bot; // its name in telegram.v_bots
 
     std::string subject() const { return "bot/" + bot; }
-    void list(auto& m) { m.text("bot", bot); }
+    void list(auto& members) { members.text("bot", bot); }
 };
 
 } // namespace coursegate::events

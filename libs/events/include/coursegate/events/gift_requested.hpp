@@ -20,15 +20,15 @@ struct gift_requested
     std::optional<std::string> text{};    // plain, at most 128 characters; everybody can read it
 
     std::string subject() const { return "gift/" + base::to_string(purchase_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("purchase_id", purchase_id);
-        m.text("bot", bot);
-        m.uuid("user_id", user_id);
-        m.text("channel", channel);
-        m.text("gift_id", gift_id);
-        m.id("stars", stars);
-        m.text("text", text);
+        members.uuid("purchase_id", purchase_id);
+        members.text("bot", bot);
+        members.uuid("user_id", user_id);
+        members.text("channel", channel);
+        members.text("gift_id", gift_id);
+        members.id("stars", stars);
+        members.text("text", text);
     }
 };
 

@@ -15,7 +15,7 @@ struct gift_status_changed
     base::uuid purchase_id{};
 
     std::string subject() const { return "gift/" + base::to_string(purchase_id); }
-    void list(auto& m) { m.uuid("purchase_id", purchase_id); }
+    void list(auto& members) { members.uuid("purchase_id", purchase_id); }
 };
 
 // The values of telegram.v_gift_calls.reason.

@@ -28,18 +28,18 @@ struct grant_failed
     {
         return stepik_user_id ? subject_of_student(course_id, *stepik_user_id) : subject_of_user(user_id);
     }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("grant_id", grant_id);
-        m.uuid("user_id", user_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.id("course_id", course_id);
-        m.id("lesson_id", lesson_id);
-        m.text("subscription_code", subscription_code);
-        m.text("reason", reason);
-        m.count("attempts", attempts);
-        m.time("next_attempt_at", next_attempt_at);
-        m.time("failed_at", failed_at);
+        members.uuid("grant_id", grant_id);
+        members.uuid("user_id", user_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.id("course_id", course_id);
+        members.id("lesson_id", lesson_id);
+        members.text("subscription_code", subscription_code);
+        members.text("reason", reason);
+        members.count("attempts", attempts);
+        members.time("next_attempt_at", next_attempt_at);
+        members.time("failed_at", failed_at);
     }
 };
 

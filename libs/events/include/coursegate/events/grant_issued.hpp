@@ -36,22 +36,22 @@ struct grant_issued
     {
         return stepik_user_id ? subject_of_student(course_id, *stepik_user_id) : subject_of_user(user_id);
     }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("grant_id", grant_id);
-        m.uuid("user_id", user_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.id("course_id", course_id);
-        m.id("lesson_id", lesson_id);
-        m.text("subscription_code", subscription_code);
-        m.slug("cause", cause);
-        m.one_of("priority", priority, {"fresh", "backfill"});
-        m.time("earliest_passed_at", earliest_passed_at);
-        m.time("latest_passed_at", latest_passed_at);
-        m.time("seen_at", seen_at);
-        m.time("queued_at", queued_at);
-        m.time("requested_at", requested_at);
-        m.time("confirmed_at", confirmed_at);
+        members.uuid("grant_id", grant_id);
+        members.uuid("user_id", user_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.id("course_id", course_id);
+        members.id("lesson_id", lesson_id);
+        members.text("subscription_code", subscription_code);
+        members.slug("cause", cause);
+        members.one_of("priority", priority, {"fresh", "backfill"});
+        members.time("earliest_passed_at", earliest_passed_at);
+        members.time("latest_passed_at", latest_passed_at);
+        members.time("seen_at", seen_at);
+        members.time("queued_at", queued_at);
+        members.time("requested_at", requested_at);
+        members.time("confirmed_at", confirmed_at);
     }
 };
 

@@ -22,15 +22,15 @@ struct grant_revoke_requested
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
-        m.id("lesson_id", lesson_id);
-        m.text("actor", actor);
-        m.text("reason", reason);
-        m.text("message_to_student", message_to_student);
+        members.uuid("request_id", request_id);
+        members.uuid("user_id", user_id);
+        members.id("course_id", course_id);
+        members.id("lesson_id", lesson_id);
+        members.text("actor", actor);
+        members.text("reason", reason);
+        members.text("message_to_student", message_to_student);
     }
 };
 

@@ -28,18 +28,18 @@ struct grant_revoked
     {
         return stepik_user_id ? subject_of_student(course_id, *stepik_user_id) : subject_of_user(user_id);
     }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("grant_id", grant_id);
-        m.uuid("user_id", user_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.id("course_id", course_id);
-        m.id("lesson_id", lesson_id);
-        m.text("subscription_code", subscription_code);
-        m.text("actor", actor);
-        m.text("reason", reason);
-        m.text("message_to_student", message_to_student);
-        m.time("revoked_at", revoked_at);
+        members.uuid("grant_id", grant_id);
+        members.uuid("user_id", user_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.id("course_id", course_id);
+        members.id("lesson_id", lesson_id);
+        members.text("subscription_code", subscription_code);
+        members.text("actor", actor);
+        members.text("reason", reason);
+        members.text("message_to_student", message_to_student);
+        members.time("revoked_at", revoked_at);
     }
 };
 

@@ -36,7 +36,8 @@ public:
     const std::string& reason() const { return reason_; }
 
 private:
-    verdict(kind k, std::chrono::milliseconds d, std::string r) : kind_(k), delay_(d), reason_(std::move(r))
+    verdict(kind decided, std::chrono::milliseconds delay, std::string reason)
+        : kind_(decided), delay_(delay), reason_(std::move(reason))
     {}
 
     kind kind_;

@@ -16,10 +16,10 @@ struct lesson_media_changed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.ids("lesson_ids", lesson_ids);
+        members.id("course_id", course_id);
+        members.ids("lesson_ids", lesson_ids);
     }
 };
 

@@ -24,15 +24,15 @@ struct lesson_passed
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.id("lesson_id", lesson_id);
-        m.time("earliest_passed_at", earliest_passed_at);
-        m.time("latest_passed_at", latest_passed_at);
-        m.time("seen_at", seen_at);
-        m.flag("backfill", backfill);
+        members.id("course_id", course_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.id("lesson_id", lesson_id);
+        members.time("earliest_passed_at", earliest_passed_at);
+        members.time("latest_passed_at", latest_passed_at);
+        members.time("seen_at", seen_at);
+        members.flag("backfill", backfill);
     }
 };
 

@@ -18,12 +18,12 @@ struct lesson_sent_for_review
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.id("lesson_id", lesson_id);
-        m.flag("backfill", backfill);
+        members.id("course_id", course_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.id("lesson_id", lesson_id);
+        members.flag("backfill", backfill);
     }
 };
 

@@ -15,10 +15,10 @@ struct name_entered
     std::string name; // the full name
 
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("user_id", user_id);
-        m.text("name", name);
+        members.uuid("user_id", user_id);
+        members.text("name", name);
     }
 };
 

@@ -2,11 +2,11 @@
 // any daemon, in the transaction of the change that it reports; read by telegram-bot, which knows how to
 // reach people, and web-gateway's feed.
 //
-//   events::notification_requested n(events::sender::reply(), user_id, "ticket/" + id,
+//   events::notification_requested notification(events::sender::reply(), user_id, "ticket/" + id,
 //       say("Your ticket is here"), say("It begins {when}."));
-//   n.times = {{"when", begins_at}};
-//   n.set_link("/tickets/" + id, say("To the ticket"));
-//   outbox::add(tx, "ticket-office", n);
+//   notification.times = {{"when", begins_at}};
+//   notification.set_link("/tickets/" + id, say("To the ticket"));
+//   outbox::add(tx, "ticket-office", notification);
 #pragma once
 
 #include "coursegate/events/field_codec.hpp"
@@ -121,29 +121,29 @@ struct notification_requested
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("user_id", user_id);
-        m.text("deduplication_key", deduplication_key);
-        m.text("heading", heading);
-        m.text("text", text);
-        m.texts("values", values);
-        m.times("times", times);
-        m.path("link", link);
-        m.text("button", button);
-        m.id("course_id", course_id);
-        m.flag("urgent", urgent);
-        m.time("until", until);
-        m.id("sender_course_id", sender_course_id);
-        m.flag("is_requested", is_requested);
-        m.texts("qr_codes", qr_codes);
-        m.texts("attachments", attachments);
-        m.text("details", details);
-        m.uuid("order_id", order_id);
-        m.uuid("about_user_id", about_user_id);
-        m.text("topic", topic);
-        m.text("time_zone", time_zone);
-        m.flag("is_in_person", is_in_person);
+        members.uuid("user_id", user_id);
+        members.text("deduplication_key", deduplication_key);
+        members.text("heading", heading);
+        members.text("text", text);
+        members.texts("values", values);
+        members.times("times", times);
+        members.path("link", link);
+        members.text("button", button);
+        members.id("course_id", course_id);
+        members.flag("urgent", urgent);
+        members.time("until", until);
+        members.id("sender_course_id", sender_course_id);
+        members.flag("is_requested", is_requested);
+        members.texts("qr_codes", qr_codes);
+        members.texts("attachments", attachments);
+        members.text("details", details);
+        members.uuid("order_id", order_id);
+        members.uuid("about_user_id", about_user_id);
+        members.text("topic", topic);
+        members.text("time_zone", time_zone);
+        members.flag("is_in_person", is_in_person);
     }
 };
 

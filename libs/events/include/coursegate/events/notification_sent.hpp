@@ -20,14 +20,14 @@ struct notification_sent
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("notification_id", notification_id);
-        m.uuid("user_id", user_id);
-        m.one_of("channel", channel, {"telegram", "email"});
-        m.id("course_id", course_id);
-        m.ids("lesson_ids", lesson_ids);
-        m.time("notified_at", notified_at);
+        members.uuid("notification_id", notification_id);
+        members.uuid("user_id", user_id);
+        members.one_of("channel", channel, {"telegram", "email"});
+        members.id("course_id", course_id);
+        members.ids("lesson_ids", lesson_ids);
+        members.time("notified_at", notified_at);
     }
 };
 

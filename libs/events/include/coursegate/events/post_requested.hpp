@@ -25,18 +25,18 @@ struct post_requested
     bool is_withdrawn = false; // delete the post; where Telegram forbids that, `text` replaces it
 
     std::string subject() const { return "placement/" + base::to_string(placement_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("placement_id", placement_id);
-        m.page("revision", revision);
-        m.page("attempt", attempt);
-        m.uuid("channel_id", channel_id);
-        m.text("text", text);
-        m.text("preview_url", preview_url);
-        m.text("button_text", button_text);
-        m.text("button_url", button_url);
-        m.time("not_after", not_after);
-        m.flag("is_withdrawn", is_withdrawn);
+        members.uuid("placement_id", placement_id);
+        members.page("revision", revision);
+        members.page("attempt", attempt);
+        members.uuid("channel_id", channel_id);
+        members.text("text", text);
+        members.text("preview_url", preview_url);
+        members.text("button_text", button_text);
+        members.text("button_url", button_url);
+        members.time("not_after", not_after);
+        members.flag("is_withdrawn", is_withdrawn);
     }
 };
 

@@ -16,10 +16,10 @@ struct questions_requested
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.uuid("request_id", request_id);
+        members.id("course_id", course_id);
+        members.uuid("request_id", request_id);
     }
 };
 

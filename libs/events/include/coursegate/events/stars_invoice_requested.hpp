@@ -18,13 +18,13 @@ struct stars_invoice_requested
     std::optional<bool> is_subscription{}; // Telegram charges the same again every 30 days; left out: false
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("payment_id", payment_id);
-        m.text("bot", bot);
-        m.text("title", title);
-        m.id("stars", stars);
-        m.flag("is_subscription", is_subscription);
+        members.uuid("payment_id", payment_id);
+        members.text("bot", bot);
+        members.text("title", title);
+        members.id("stars", stars);
+        members.flag("is_subscription", is_subscription);
     }
 };
 

@@ -18,10 +18,10 @@ struct structure_sync_due
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.number("term", term);
+        members.id("course_id", course_id);
+        members.number("term", term);
     }
 };
 

@@ -20,13 +20,13 @@ struct student_enrolled
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.id("course_id", course_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.time("date_joined", date_joined);
-        m.time("seen_at", seen_at);
-        m.text("role", role);
+        members.id("course_id", course_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.time("date_joined", date_joined);
+        members.time("seen_at", seen_at);
+        members.text("role", role);
     }
 };
 

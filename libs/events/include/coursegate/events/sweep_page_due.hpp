@@ -20,12 +20,12 @@ struct sweep_page_due
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("sweep_id", sweep_id);
-        m.id("course_id", course_id);
-        m.page("page", page);
-        m.number("term", term);
+        members.uuid("sweep_id", sweep_id);
+        members.id("course_id", course_id);
+        members.page("page", page);
+        members.number("term", term);
     }
 };
 

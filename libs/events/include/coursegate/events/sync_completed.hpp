@@ -23,15 +23,15 @@ struct sync_completed
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.id("course_id", course_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.one_of("outcome", outcome, {"checked", "cooldown", "not_enrolled", "failed"});
-        m.ids("newly_passed_lesson_ids", newly_passed_lesson_ids);
-        m.text("detail", detail);
-        m.time("checked_at", checked_at);
+        members.uuid("request_id", request_id);
+        members.id("course_id", course_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.one_of("outcome", outcome, {"checked", "cooldown", "not_enrolled", "failed"});
+        members.ids("newly_passed_lesson_ids", newly_passed_lesson_ids);
+        members.text("detail", detail);
+        members.time("checked_at", checked_at);
     }
 };
 

@@ -18,12 +18,12 @@ struct sync_requested
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.id("course_id", course_id);
-        m.id("stepik_user_id", stepik_user_id);
-        m.text("requested_by", requested_by);
+        members.uuid("request_id", request_id);
+        members.id("course_id", course_id);
+        members.id("stepik_user_id", stepik_user_id);
+        members.text("requested_by", requested_by);
     }
 };
 

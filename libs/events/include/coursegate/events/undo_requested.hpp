@@ -20,14 +20,14 @@ struct undo_requested
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("request_id", request_id);
-        m.one_of("kind", kind, {"grant", "revoke", "reset"});
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
-        m.id("lesson_id", lesson_id);
-        m.text("actor", actor);
+        members.uuid("request_id", request_id);
+        members.one_of("kind", kind, {"grant", "revoke", "reset"});
+        members.uuid("user_id", user_id);
+        members.id("course_id", course_id);
+        members.id("lesson_id", lesson_id);
+        members.text("actor", actor);
     }
 };
 

@@ -30,12 +30,12 @@ enum class errc
     bad_response,    // not HTTP, or a gzip stream that is broken or cut
 };
 const std::error_category& http_category() noexcept;
-std::error_code make_error_code(errc e) noexcept;
+std::error_code make_error_code(errc code) noexcept;
 
 // True for errors after which the request can't have had an effect on the server. This check prevents
 // duplicate actions: resend a non-idempotent request only if it returns true, and otherwise read the outcome
 // back from the server. With retries and redirects the result covers all attempts together.
-bool is_definitely_unsent(const base::error& e);
+bool is_definitely_unsent(const base::error& error);
 
 struct client_request
 {
@@ -127,7 +127,7 @@ public:
 private:
     friend class client;
     struct impl;
-    explicit streaming_response(std::unique_ptr<impl> i);
+    explicit streaming_response(std::unique_ptr<impl> state);
     std::unique_ptr<impl> impl_;
 };
 
@@ -142,31 +142,31 @@ private:
 class client
 {
 public:
-    client(async::executor ex, client_settings s = {});
+    client(async::executor ex, client_settings options = {});
     ~client();
 
     // Errors: every errc above. An HTTP status of any kind is a value, not an error. Throws
     // std::invalid_argument when `method` is not a token.
-    async::task<base::result<client_response>> send(client_request r);
+    async::task<base::result<client_response>> send(client_request request);
 
     // Returns when the head of the response has arrived. The deadline applies up to that point, and again to
     // each wait for more of the body. The slot among connections_per_host is released on return, however long
     // the body is read. No retries, no redirects, no gzip; max_response_bytes does not apply. Errors: as
     // send().
-    async::task<base::result<streaming_response>> open_stream(client_request r);
+    async::task<base::result<streaming_response>> open_stream(client_request request);
 
     // Like open_stream(), with a callback: `on_chunk` gets the body of a 2xx response as it arrives, and returns
     // false to end the call. Returns the status once the response has ended. Errors: as open_stream() and
     // streaming_response::read_chunk().
     async::task<base::result<int>> stream(
-        client_request r, std::function<bool(std::string_view chunk)> on_chunk);
+        client_request request, std::function<bool(std::string_view chunk)> on_chunk);
 
     // The state of an external host's own circuit, for health messages: "closed", "open" or "trial" (one request may
     // try).
     std::string circuit_state(const std::string& url) const;
 
 private:
-    async::task<base::result<client_response>> follow_redirects(client_request r);
+    async::task<base::result<client_response>> follow_redirects(client_request request);
 
     struct impl;
     std::shared_ptr<impl> impl_;

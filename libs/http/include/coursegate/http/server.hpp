@@ -152,7 +152,7 @@ class server final : public async::component
 {
 public:
     // Throws std::logic_error when two routes have the same method and pattern, or a pattern is malformed.
-    server(async::executor ex, server_settings s, std::vector<route> routes);
+    server(async::executor ex, server_settings options, std::vector<route> routes);
     ~server() override;
 
     std::string_view name() const override { return "http-server"; }

@@ -17,7 +17,7 @@ struct sse_event
 
 // Ready for stream_writer::write(). Line breaks in `id` and `event` (where the format has no room for them)
 // become spaces; those in `data` survive, as \n.
-std::string format_sse(const sse_event& e);
+std::string format_sse(const sse_event& event);
 
 // A line readers ignore: keeps proxies from closing a quiet stream and finds out whether the reader is still
 // there.

@@ -38,7 +38,7 @@ public:
     // Returns the last address in the chain that is not a trusted proxy. Reads X-Forwarded-For, or Forwarded
     // (RFC 7239) if that header is absent. A client that connects directly can write anything there, so its
     // headers are ignored.
-    caller caller_of(const std::string& peer, const headers& h) const;
+    caller caller_of(const std::string& peer, const headers& fields) const;
 
 private:
     struct network

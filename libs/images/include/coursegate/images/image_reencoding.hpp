@@ -22,7 +22,7 @@ enum class errc
     needs_too_much_memory, // a progressive JPEG, or a lossless or transparent WebP, beyond `max_decoder_bytes`
 };
 const std::error_category& images_category() noexcept;
-std::error_code make_error_code(errc e) noexcept;
+std::error_code make_error_code(errc code) noexcept;
 
 inline constexpr std::int64_t max_pixels = 50'500'000; // a "50 megapixel" sensor has 8192 × 6144
 inline constexpr int max_side = 65'500;
@@ -56,9 +56,9 @@ bitmap scale_down(const bitmap& from, int width, int height); // keeps its propo
 
 // Encodes a photograph as JPEG. To fit the limits it lowers the quality first, then the size. Transparent
 // areas become white.
-std::string encode_jpeg(const bitmap& p, const limits& bounds);
+std::string encode_jpeg(const bitmap& image, const limits& bounds);
 // Encodes a logo as PNG. Keeps transparency, and only reduces the size to fit the limits.
-std::string encode_png(const bitmap& p, const limits& bounds);
+std::string encode_png(const bitmap& picture, const limits& bounds);
 
 // decode() and encode_jpeg().
 base::result<std::string> reencode_as_jpeg(std::string_view file, const limits& bounds);

@@ -32,7 +32,9 @@ struct table
 class table_error : public std::runtime_error
 {
 public:
-    explicit table_error(error_message s) : std::runtime_error(s.in_english()), message_(std::move(s)) {}
+    explicit table_error(error_message message)
+        : std::runtime_error(message.in_english()), message_(std::move(message))
+    {}
     const error_message& message() const { return message_; }
 
 private:

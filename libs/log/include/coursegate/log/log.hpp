@@ -32,25 +32,25 @@ enum class level
 
 // "info" etc.; returns false (and changes nothing) on another word.
 bool parse_level(std::string_view word, level& out);
-std::string_view to_string(level l);
+std::string_view to_string(level severity);
 
 // A field's value. Converts only from the types that a field may have.
 class value
 {
 public:
-    value(bool v) : v_(v) {}
+    value(bool content) : v_(content) {}
     template <std::integral I>
         requires(!std::same_as<I, bool>)
-    value(I v) : v_(static_cast<std::int64_t>(v))
+    value(I content) : v_(static_cast<std::int64_t>(content))
     {}
     template <std::floating_point F>
-    value(F v) : v_(static_cast<double>(v))
+    value(F content) : v_(static_cast<double>(content))
     {}
-    value(std::string_view v) : v_(std::string(v)) {}
-    value(const char* v) : v_(std::string(v)) {}
-    value(std::string v) : v_(std::move(v)) {}
-    value(const base::uuid& v) : v_(base::to_string(v)) {}
-    value(base::time_point v) : v_(base::to_iso8601(v)) {}
+    value(std::string_view content) : v_(std::string(content)) {}
+    value(const char* content) : v_(std::string(content)) {}
+    value(std::string content) : v_(std::move(content)) {}
+    value(const base::uuid& content) : v_(base::to_string(content)) {}
+    value(base::time_point content) : v_(base::to_iso8601(content)) {}
     value(const base::secret&) = delete;
 
     using storage = std::variant<bool, std::int64_t, double, std::string>;
@@ -69,10 +69,10 @@ using fields = std::initializer_list<field>;
 
 // Process-wide settings. Thread safe; set_level may be called at any time (the admin port does).
 void set_service(std::string name);
-void set_level(level l);
+void set_level(level severity);
 level current_level();
-bool enabled(level l);
-void register_secret(const base::secret& s); // values shorter than 4 characters are not registered
+bool enabled(level severity);
+void register_secret(const base::secret& secret); // values shorter than 4 characters are not registered
 void flush();
 
 // `text` with every registered secret blanked, for the few places that print without this lib (main's final
@@ -81,7 +81,7 @@ std::string redact(std::string_view text);
 
 // Where lines go; standard error by default. For tests; returns the previous one.
 using sink = void (*)(std::string_view line);
-sink set_sink(sink s);
+sink set_sink(sink replacement);
 
 // Immutable and cheap to copy; thread safe.
 class logger
@@ -90,7 +90,7 @@ public:
     logger() = default; // no fields of its own
     logger with(fields more) const;
 
-    void write(level l, std::string_view message, fields more = {}) const;
+    void write(level severity, std::string_view message, fields more = {}) const;
     void debug(std::string_view message, fields more = {}) const { write(level::debug, message, more); }
     void info(std::string_view message, fields more = {}) const { write(level::info, message, more); }
     void warning(std::string_view message, fields more = {}) const { write(level::warning, message, more); }
@@ -101,7 +101,7 @@ private:
 };
 
 // Without a context.
-void write(level l, std::string_view message, fields more = {});
+void write(level severity, std::string_view message, fields more = {});
 void debug(std::string_view message, fields more = {});
 void info(std::string_view message, fields more = {});
 void warning(std::string_view message, fields more = {});

@@ -33,8 +33,8 @@ public:
     rate_limited_log& operator=(const rate_limited_log&) = delete;
 
     // A summary line has the fields of the first suppressed line, and the count as `times`.
-    void write(
-        const std::string& kind, const logger& context, level l, std::string_view message, fields more);
+    void write(const std::string& kind, const logger& context, level severity, std::string_view message,
+        fields more);
 
     // Writes the summaries of the minutes that have ended. Cheap; write() does it too.
     void write_summaries();
@@ -52,7 +52,7 @@ private:
     };
 
     void write_summaries(clock::time_point now);
-    static void write_summaries(const minute& m);
+    static void write_summaries(const minute& window);
 
     const int limit_;
     const std::size_t kinds_;

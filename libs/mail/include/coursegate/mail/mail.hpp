@@ -59,7 +59,7 @@ struct email_message
 // The headers of RFC 5322, without those of MIME. The sender and the subject name the school.
 // Throws std::invalid_argument for an address or an id that would not be one word of printable ASCII, for a line break
 // in the subject, and for text that is not UTF-8, because an email's content comes from users.
-std::vector<std::string> format_headers(const email_message& l, const std::string& from);
+std::vector<std::string> format_headers(const email_message& email, const std::string& from);
 
 enum class outcome
 {
@@ -69,7 +69,7 @@ enum class outcome
     unknown,  // the connection broke while or after the text was sent: it may have been accepted
 };
 BOOST_DESCRIBE_ENUM(outcome, accepted, refused, later, unknown)
-std::string_view to_string(outcome o); // "accepted", …: for metrics and the database
+std::string_view to_string(outcome value); // "accepted", …: for metrics and the database
 
 // What a failure is about.
 enum class failure_cause
@@ -81,7 +81,7 @@ enum class failure_cause
     message, // its size or content
 };
 BOOST_DESCRIBE_ENUM(failure_cause, none, sender, address, mailbox, message)
-std::string_view to_string(failure_cause c);
+std::string_view to_string(failure_cause cause);
 
 struct result
 {
@@ -92,6 +92,6 @@ struct result
 };
 
 // Throws std::invalid_argument as format_headers does.
-result send(const settings& s, const email_message& l);
+result send(const settings& options, const email_message& email);
 
 } // namespace coursegate::mail

@@ -41,7 +41,7 @@ struct queued_email
 
 // Queues an email, which is sent soon after the commit. Idempotent by the email's id. An email to an unverified address
 // may have to wait for the budget (README.md), or is dropped. The caller is not told, as that would reveal accounts.
-void enqueue(db::transaction& tx, const queued_email& l);
+void enqueue(db::transaction& tx, const queued_email& email);
 
 // Claims the email that has waited longest, for two minutes, which is longer than an attempt may last. Returns nullopt
 // if no email is due. Emails that need the budget go after the others, and retries go last.
@@ -59,7 +59,7 @@ enum class final_status
     unconfirmed, // it may have arrived: the connection broke twice after the text had begun to go out
 };
 
-email_message to_email_message(const queued_email& l);
+email_message to_email_message(const queued_email& email);
 
 struct queue_hooks
 {
@@ -88,8 +88,8 @@ public:
     async::health check() const override { return loop_.check(); }
 
 private:
-    async::task<result> deliver(queued_email& l); // sets `to` to the address that was tried
-    async::task<void> record_result(const queued_email& l, const result& done);
+    async::task<result> deliver(queued_email& email); // sets `to` to the address that was tried
+    async::task<void> record_result(const queued_email& email, const result& done);
 
     db::pool& db_;
     std::optional<settings> server_;

@@ -27,8 +27,8 @@ class gauge
 {
 public:
     virtual ~gauge() = default;
-    virtual void set(double v) = 0;
-    virtual void add(double v) = 0;
+    virtual void set(double value) = 0;
+    virtual void add(double value) = 0;
     virtual double value() const = 0;
 };
 
@@ -36,14 +36,14 @@ class histogram
 {
 public:
     virtual ~histogram() = default;
-    virtual void observe(double v) = 0;
-    void observe(std::chrono::duration<double> d) { observe(d.count()); } // seconds
+    virtual void observe(double value) = 0;
+    void observe(std::chrono::duration<double> elapsed) { observe(elapsed.count()); } // seconds
 };
 
-counter& get_counter(const std::string& name, const std::string& help, const labels& l = {});
-gauge& get_gauge(const std::string& name, const std::string& help, const labels& l = {});
+counter& get_counter(const std::string& name, const std::string& help, const labels& label_values = {});
+gauge& get_gauge(const std::string& name, const std::string& help, const labels& label_values = {});
 // Buckets are upper bounds; the default fits seconds from 0.5 ms to 60 s.
-histogram& get_histogram(const std::string& name, const std::string& help, const labels& l = {},
+histogram& get_histogram(const std::string& name, const std::string& help, const labels& label_values = {},
     const std::vector<double>& buckets = {});
 
 // The whole exposition, process metrics (CPU, RSS, file descriptors, start time, threads) included.
@@ -53,7 +53,7 @@ std::string render_prometheus();
 class stopwatch
 {
 public:
-    explicit stopwatch(histogram& h) : histogram_(h) {}
+    explicit stopwatch(histogram& target) : histogram_(target) {}
     ~stopwatch() { histogram_.observe(std::chrono::steady_clock::now() - start_); }
     stopwatch(const stopwatch&) = delete;
 

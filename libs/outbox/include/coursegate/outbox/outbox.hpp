@@ -13,12 +13,13 @@ namespace coursegate::outbox {
 // Writes the envelope into the daemon's own outbox (the first schema of its search_path) and hands it to the
 // relay of this process after COMMIT. After a crash before COMMIT nothing has happened. After a crash
 // following COMMIT the row exists and some relay sends it.
-void add_envelope(db::transaction& tx, const events::envelope& e);
+void add_envelope(db::transaction& tx, const events::envelope& envelope);
 
 template <events::event E>
-base::uuid add(db::transaction& tx, std::string_view service, const E& e, const events::cause& because = {})
+base::uuid add(
+    db::transaction& tx, std::string_view service, const E& event, const events::cause& because = {})
 {
-    const auto envelope = events::wrap(service, e, because);
+    const auto envelope = events::wrap(service, event, because);
     add_envelope(tx, envelope);
     return envelope.id;
 }

@@ -37,7 +37,7 @@ struct relay_settings
 class relay final : public async::component
 {
 public:
-    relay(async::executor ex, db::pool& pool, events::publisher& out, relay_settings s = {});
+    relay(async::executor ex, db::pool& pool, events::publisher& out, relay_settings options = {});
     ~relay() override;
 
     std::string_view name() const override { return "outbox"; }

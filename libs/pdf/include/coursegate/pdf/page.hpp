@@ -66,7 +66,7 @@ public:
     // ends with "…". A character that no installed font has is left out.
     double draw_text(const box& into, const std::string& text, const text_style& how);
 
-    void fill_box(const box& b, colour ink);
+    void fill_box(const box& area, colour ink);
     void draw_line(const std::vector<point>& through, colour ink, double thickness);
     // Draws the outlines, as far as they lie inside `within`.
     void draw_ellipses(const std::vector<ellipse>& all, const box& within, colour ink, double thickness);
@@ -77,7 +77,7 @@ public:
     // Covers the box with the middle of an image, `width` pixels wide, of four bytes a pixel. Ignores alpha.
     void draw_cover_image(const box& into, const std::vector<std::uint8_t>& rgba, int width);
     // Lays `ink` over the box, with an opacity that runs from `top` to `bottom` (0 to 1).
-    void draw_gradient(const box& b, colour ink, double top, double bottom);
+    void draw_gradient(const box& area, colour ink, double top, double bottom);
 
     // Returns the bytes of the file; call it once, last. Throws std::runtime_error when Cairo has failed.
     std::string finish();

@@ -32,7 +32,7 @@ enum class verdict
     fails,
 };
 BOOST_DESCRIBE_ENUM(verdict, not_tested, holds, interrupted, fails)
-std::string_view to_string(verdict v); // "not_tested"
+std::string_view to_string(verdict outcome); // "not_tested"
 
 // The part of a result that an installation keeps. It holds nothing that a service sent.
 struct summary
@@ -40,7 +40,7 @@ struct summary
     std::map<std::string, verdict, std::less<>> verdicts{}; // by the assumption's id
 
     verdict verdict_of(std::string_view id) const;
-    int count(verdict v) const;
+    int count(verdict outcome) const;
     // The required assumptions that fail. A course needs either the gradebook or its students' tokens, so the
     // assumptions about tokens are required only if the gradebook is refused.
     std::vector<assumption> blockers() const;

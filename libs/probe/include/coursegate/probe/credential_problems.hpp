@@ -31,7 +31,7 @@ BOOST_DESCRIBE_ENUM(credential_problem, stepik_unavailable, stepik_busy, wrong_s
     grade_book_not_visible, grade_book_needs_plan, grade_book_refused, learners_not_visible,
     boomstream_unavailable, boomstream_unclear, wrong_api_key, subscription_not_found, lessons_refused,
     learner_search_refused, buyer_calls_refused)
-std::string_view to_string(credential_problem f); // public: "wrong_secret"
+std::string_view to_string(credential_problem problem); // public: "wrong_secret"
 
 // How much a problem matters.
 enum class problem_severity
@@ -40,7 +40,7 @@ enum class problem_severity
     unverified, // can't be confirmed now: an author who is sure may still save
     warning,    // works, and is worth knowing
 };
-problem_severity severity_of(credential_problem f);
+problem_severity severity_of(credential_problem problem);
 
 // True if no problem prevents saving. With `sure`, problems of severity `unverified` don't prevent it either.
 bool may_be_saved(const std::vector<credential_problem>& problems, bool sure);

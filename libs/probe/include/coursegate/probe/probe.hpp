@@ -56,7 +56,7 @@ struct result
 //
 // The run keeps no state. It creates buyers only inside its own subscriptions, and recognises those by name. So a crash
 // at any point leaves at most two subscriptions, which the next run deletes first, with or without `may_write`.
-async::task<result> run(settings s);
+async::task<result> run(settings options);
 
 // Adds to a report what only the site can know: "player_status", a word of faults::player_status, and
 // "playback_heard". An empty `player_status` means that no installation was asked, and makes both null.

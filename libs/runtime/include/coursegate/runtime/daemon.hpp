@@ -27,7 +27,7 @@ namespace coursegate::runtime {
 class daemon
 {
 public:
-    explicit daemon(settings s);
+    explicit daemon(settings options);
     ~daemon();
 
     async::executor executor();

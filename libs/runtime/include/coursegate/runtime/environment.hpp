@@ -20,7 +20,7 @@ class environment
 {
 public:
     environment(); // reads the process's environment, and disables core dumps
-    explicit environment(std::vector<std::pair<std::string, std::string>> v); // tests
+    explicit environment(std::vector<std::pair<std::string, std::string>> variables); // tests
     ~environment();
 
     // Each reads `name`. A missing setting gets its default, or is an error if there is no default. `description` is

@@ -30,7 +30,7 @@ public:
     slice_daemon(
         int argc, char** argv, const std::string& service, const std::string& about,
         const std::function<void(environment&)>& read = [](environment&) {});
-    explicit slice_daemon(slice_settings s); // for tests
+    explicit slice_daemon(slice_settings options); // for tests
     ~slice_daemon();
 
     const slice_settings& configuration() const;

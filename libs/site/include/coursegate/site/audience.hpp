@@ -56,7 +56,7 @@ struct audience
 
     const std::vector<std::int64_t>& courses() const { return parts.front().courses; }
 };
-nlohmann::json audience_to_json(const audience& a);
+nlohmann::json audience_to_json(const audience& selection);
 audience audience_from_json(const nlohmann::json& stored);
 
 enum class audience_use
@@ -81,15 +81,15 @@ struct audience_member
     auto operator<=>(const audience_member&) const = default;
 };
 // Sorted. A person has a row for each course. One statement for each term, so use a snapshot where they must agree.
-std::vector<audience_member> load_audience_members(db::transaction& tx, const audience& a);
+std::vector<audience_member> load_audience_members(db::transaction& tx, const audience& selection);
 // Each person once, sorted.
-std::vector<base::uuid> load_audience_ids(db::transaction& tx, const audience& a);
-int count_audience(db::transaction& tx, const audience& a);
+std::vector<base::uuid> load_audience_ids(db::transaction& tx, const audience& selection);
+int count_audience(db::transaction& tx, const audience& selection);
 
 // "Attended “Webinar”", whether the term is negated or not.
 std::string describe_audience_part(const texts::localizer& tr, const audience::part& part);
 // "Attended “Webinar” · Except: Bought after “Webinar”"
-std::string describe_audience(const texts::localizer& tr, const audience& a);
+std::string describe_audience(const texts::localizer& tr, const audience& selection);
 
 // The terms that `who` can add to a filter, in the order of their kinds.
 std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& who);

@@ -15,7 +15,7 @@ namespace coursegate::site {
 
 // Adds the header Coursegate-Body if the body is longer than http::unchecked_body. `target` is the request's
 // target as the daemon gets it.
-void announce_body(const base::secret& token, std::string_view target, http::client_request& r,
+void announce_body(const base::secret& token, std::string_view target, http::client_request& request,
     base::time_point now = base::now());
 
 // True if the holder of `token` has announced `bytes` for this method and target, within signature_ttl.

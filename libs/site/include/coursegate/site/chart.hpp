@@ -22,8 +22,8 @@ struct chart_scale
     std::vector<std::int64_t> steps; // the distances that gridlines may have, ascending
 };
 chart_scale count_scale(const page_translator& tr);
-chart_scale money_scale(const page_translator& tr, base::currency in); // minor units
-chart_scale duration_scale(const pages& p, const page_translator& tr); // milliseconds
+chart_scale money_scale(const page_translator& tr, base::currency in);          // minor units
+chart_scale duration_scale(const pages& site_pages, const page_translator& tr); // milliseconds
 chart_scale percent_scale();
 
 // `part` in whole per cent of `whole`, which may be 0. Only nothing is 0%, and only everything is 100%.
@@ -77,7 +77,7 @@ struct chart
 };
 
 // A series without any value above 0 is left out, unless it is the first.
-nlohmann::json chart_json(const chart& c);
+nlohmann::json chart_json(const chart& graph);
 
 // One row of a horizontal chart: a step of a funnel, or a part of a whole.
 struct chart_row
@@ -97,8 +97,8 @@ struct row_chart
 };
 
 // Each row also says what share of the row above it is. The caller counts so that no row exceeds the one above.
-nlohmann::json funnel_json(const page_translator& tr, const row_chart& c);
+nlohmann::json funnel_json(const page_translator& tr, const row_chart& graph);
 // Each row also says what share of all rows it is.
-nlohmann::json distribution_json(const page_translator& tr, const row_chart& c);
+nlohmann::json distribution_json(const page_translator& tr, const row_chart& graph);
 
 } // namespace coursegate::site

@@ -17,11 +17,12 @@ namespace coursegate::site {
 // Members that are not described keep their defaults. Throws `request_error` (missing_field) naming the first input
 // that the form lacks, unless it is one of `optional`: then its text is empty.
 template <class T>
-T read_fields(form& f, const std::set<std::string_view>& optional = {})
+T read_fields(form& submitted, const std::set<std::string_view>& optional = {})
 {
     T out;
-    boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>(
-        [&](auto m) { out.*m.pointer = optional.contains(m.name) ? f.text_or(m.name, "") : f.text(m.name); });
+    boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>([&](auto m) {
+        out.*m.pointer = optional.contains(m.name) ? submitted.text_or(m.name, "") : submitted.text(m.name);
+    });
     return out;
 }
 

@@ -29,6 +29,6 @@ http::response icalendar_response(
     const std::string& name, const std::vector<calendar_event>& events, base::time_point now);
 
 // Google Calendar's form for a new event, filled in.
-std::string google_calendar_url(const calendar_event& e);
+std::string google_calendar_url(const calendar_event& event);
 
 } // namespace coursegate::site

@@ -48,7 +48,7 @@ stored_response run_idempotent(db::transaction& tx, const base::keyring& keys,
 std::optional<idempotent_call> idempotent_call_of(const http::request& request, const actor& by);
 
 stored_response json_response(int status, const nlohmann::json& body);
-http::response to_response(const stored_response& r);
+http::response to_response(const stored_response& stored);
 
 // Runs `work` in one transaction and responds with what it returns; with an Idempotency-Key it is done once. `work`
 // may run more than once and leaves nothing behind when it throws `request_error`. All arguments must outlive the

@@ -50,9 +50,10 @@ struct inner_route
 // For handlers whose first parameter is a context: after `const auto by = with_context(ctx);`, `by(handler)` is a
 // route handler that calls handler(ctx, request, who). The context must outlive the routes.
 template <class Context>
-auto with_context(const Context& d)
+auto with_context(const Context& context)
 {
-    return [&d](auto* handler) -> route_handler { return std::bind_front(handler, std::cref(d)); };
+    return
+        [&context](auto* handler) -> route_handler { return std::bind_front(handler, std::cref(context)); };
 }
 
 struct inner_settings
@@ -71,12 +72,13 @@ std::string route_mismatches(const slices::slice& declared, const std::vector<in
 class inner_server final : public async::component
 {
 public:
-    // `p` must outlive the server. Throws std::logic_error if the table and slice.json differ. Expired
+    // `site_pages` must outlive the server. Throws std::logic_error if the table and slice.json differ. Expired
     // idempotency keys (idempotency.hpp) are purged periodically.
-    inner_server(runtime::slice_daemon& d, inner_settings s, const pages& p, std::vector<inner_route> table);
-    // The same without a runtime::slice_daemon.
-    inner_server(async::executor ex, const slices::slice& declared, inner_settings s, const pages& p,
+    inner_server(runtime::slice_daemon& daemon, inner_settings options, const pages& site_pages,
         std::vector<inner_route> table);
+    // The same without a runtime::slice_daemon.
+    inner_server(async::executor ex, const slices::slice& declared, inner_settings options,
+        const pages& site_pages, std::vector<inner_route> table);
     ~inner_server() override;
 
     std::string_view name() const override { return "inner-server"; }

@@ -32,41 +32,41 @@ namespace coursegate::site {
 // Declare it in the struct's namespace, not in an unnamed one: only there do optionals, vectors and structs that hold
 // it find it.
 template <class T>
-nlohmann::json json_of(const T& v)
+nlohmann::json json_of(const T& value)
 {
     if constexpr (base::described_enum<T>)
-        return std::string(base::api_name_of(v));
+        return std::string(base::api_name_of(value));
     else if constexpr (std::is_same_v<T, base::uuid> || std::is_enum_v<T>)
-        return std::string(to_string(v));
+        return std::string(to_string(value));
     else if constexpr (std::is_same_v<T, base::time_point>)
-        return base::to_iso8601(v);
+        return base::to_iso8601(value);
     else if constexpr (std::is_same_v<T, base::money>)
-        return {{"currency", std::string(to_string(v.currency))}, {"amount", to_decimal_string(v)}};
+        return {{"currency", std::string(to_string(value.currency))}, {"amount", to_decimal_string(value)}};
     else if constexpr (requires { typename T::period; })
-        return v.count();
-    else if constexpr (requires { v.has_value(); })
-        return v ? json_of(*v) : nlohmann::json();
+        return value.count();
+    else if constexpr (requires { value.has_value(); })
+        return value ? json_of(*value) : nlohmann::json();
     else if constexpr (boost::mp11::mp_similar<T, std::vector<int>>::value) {
         auto out = nlohmann::json::array();
-        for (const auto& one : v)
+        for (const auto& one : value)
             out.push_back(json_of(one));
         return out;
     }
     else if constexpr (boost::describe::has_describe_members<T>::value) {
         auto out = nlohmann::json::object();
         boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>(
-            [&](auto member) { out[member.name] = json_of(v.*member.pointer); });
+            [&](auto member) { out[member.name] = json_of(value.*member.pointer); });
         return out;
     }
     else
-        return v;
+        return value;
 }
 
 // Null for an empty text, 0 and the nil uuid: where a struct says "none" without an optional.
 template <class T>
-nlohmann::json json_or_null(const T& v)
+nlohmann::json json_or_null(const T& value)
 {
-    return v == T{} ? nlohmann::json() : json_of(v);
+    return value == T{} ? nlohmann::json() : json_of(value);
 }
 
 } // namespace coursegate::site

@@ -20,36 +20,36 @@ public:
     void begin_list() { begin('['); }
     void end_list() { out_ += ']'; }
 
-    void name(std::string_view n)
+    void name(std::string_view key)
     {
-        value(n);
+        value(key);
         out_ += ':';
     }
     template <class T>
-    void member(std::string_view n, const T& v)
+    void member(std::string_view key, const T& content)
     {
-        name(n);
-        value(v);
+        name(key);
+        value(content);
     }
 
     void value(std::string_view text);
     void value(std::nullopt_t) { append_raw_value("null"); }
     template <std::same_as<bool> B>
-    void value(B v)
+    void value(B content)
     {
-        append_raw_value(v ? "true" : "false");
+        append_raw_value(content ? "true" : "false");
     }
     template <std::integral I>
         requires(!std::same_as<I, bool>)
-    void value(I v)
+    void value(I content)
     {
-        append_raw_value(std::to_string(v));
+        append_raw_value(std::to_string(content));
     }
     template <class T>
-    void value(const std::optional<T>& v)
+    void value(const std::optional<T>& content)
     {
-        if (v)
-            value(*v);
+        if (content)
+            value(*content);
         else
             value(std::nullopt);
     }

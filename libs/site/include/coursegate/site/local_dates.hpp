@@ -17,11 +17,11 @@ std::vector<base::time_point> recent_day_starts(base::time_point now, int count,
 std::vector<base::time_point> hours_of_today(base::time_point now, const reader& who);
 
 // "2026-11-26", as <input type=date> writes it.
-std::string format_iso_date(base::time_point t, const reader& who);
+std::string format_iso_date(base::time_point time, const reader& who);
 // "14"
-std::string format_hour(base::time_point t, const reader& who);
+std::string format_hour(base::time_point time, const reader& who);
 // "2026-11-26 14:03:05"
-std::string format_date_time(base::time_point t, const reader& who);
+std::string format_date_time(base::time_point time, const reader& who);
 
 struct time_range
 {
@@ -32,6 +32,6 @@ struct time_range
 std::optional<time_range> parse_day_range(std::string_view date, const reader& who);
 
 // "8 ms", "1.4 s", "12 min", "3 h": short enough for a table cell.
-std::string format_duration(base::duration d, const pages& site_pages, const reader& who);
+std::string format_duration(base::duration duration, const pages& site_pages, const reader& who);
 
 } // namespace coursegate::site

@@ -1,12 +1,12 @@
 // Helpers for a page's form: reading it, making it idempotent, and formatting its errors.
 //
 //     auto work = [&]() -> async::task<void> {
-//         auto f = submitted_form(request);
-//         const auto name = validate_line(f.text("name"), "name", 100);
-//         f.reject_unread_fields();
+//         auto submitted = submitted_form(request);
+//         const auto name = validate_line(submitted.text("name"), "name", 100);
+//         submitted.reject_unread_fields();
 //         … // one transaction
 //     };
-//     const auto error = co_await catch_form_error_text(g.pages, who, work()); // for the page, shown again with 422
+//     const auto error = co_await catch_form_error_text(app.pages, who, work()); // for the page, shown again with 422
 #pragma once
 
 #include "coursegate/site/form.hpp"
@@ -24,15 +24,15 @@ namespace coursegate::site {
 form submitted_form(const http::request& request, const form::limits& bounds = form::anonymous_limits);
 
 // The visitor as an actor, with the reason from the required field "reason".
-actor actor_with_reason(const visitor& who, const http::request& request, form& f);
+actor actor_with_reason(const visitor& who, const http::request& request, form& submitted);
 
 // The note for the student: the field "message_to_student". Returns nullopt if it is empty; the student then sees a
 // neutral sentence.
-std::optional<std::string> note_for_student(form& f);
+std::optional<std::string> note_for_student(form& submitted);
 
 // A form sent twice (a double click, a reload) is carried out once, by the key in its field "once". Throws
 // `request_error` (missing_field, invalid_value) naming that field.
-idempotent_call form_idempotency_key(const visitor& who, const http::request& request, form& f);
+idempotent_call form_idempotency_key(const visitor& who, const http::request& request, form& submitted);
 
 // A form error in the visitor's language.
 struct form_error
@@ -44,25 +44,27 @@ struct form_error
 };
 
 // Translates a request_error that the handler has caught, and records its field in `who`.
-form_error record_form_error(const pages& p, const visitor& who, const request_error& error);
+form_error record_form_error(const pages& site_pages, const visitor& who, const request_error& error);
 
 // Runs `work` and returns its error; empty on success. Errors that other input can't fix (forbidden, not_found) are
 // rethrown: the middleware has pages for them.
-async::task<form_error> catch_form_error(const pages& p, const visitor& who, async::task<void> work);
+async::task<form_error> catch_form_error(const pages& site_pages, const visitor& who, async::task<void> work);
 // Like catch_form_error(), but returns only the sentence.
-async::task<std::string> catch_form_error_text(const pages& p, const visitor& who, async::task<void> work);
+async::task<std::string> catch_form_error_text(
+    const pages& site_pages, const visitor& who, async::task<void> work);
 
 // ---- Error messages ----
 
 std::string form_error_text(
-    const pages& p, std::string_view language, std::string_view slug, std::string_view field);
+    const pages& site_pages, std::string_view language, std::string_view slug, std::string_view field);
 
 // A field's label on a page; the field's own name if it has no label.
-std::string field_label(const pages& p, std::string_view language, std::string_view field);
+std::string field_label(const pages& site_pages, std::string_view language, std::string_view field);
 
-std::string form_error_text(const pages& p, std::string_view language, const request_error& error);
+std::string form_error_text(const pages& site_pages, std::string_view language, const request_error& error);
 
 // Translates an input error into the reader's language.
-std::string translate_error(const pages& p, std::string_view language, const input::error_message& s);
+std::string translate_error(
+    const pages& site_pages, std::string_view language, const input::error_message& message);
 
 } // namespace coursegate::site

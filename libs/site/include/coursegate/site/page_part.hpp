@@ -26,7 +26,7 @@ struct page_part
 };
 
 // {"title": …, "body": …, "wide": true, "scripts": […], "summary": …, "unlisted": true, "picture": …}, as part_type.
-http::response to_response(const page_part& p, int status = 200);
+http::response to_response(const page_part& part, int status = 200);
 
 // Returns nullopt if `json` is not a part.
 std::optional<page_part> parse_page_part(std::string_view json);

@@ -8,8 +8,11 @@ namespace coursegate::site {
 
 struct page_translator : localizer
 {
-    page_translator(const pages& p, const visitor& who) : page_translator(p, reader_of(who)) {}
-    page_translator(const pages& p, reader r) : localizer(p.translations(), r), seen_by(std::move(r)) {}
+    page_translator(const pages& site_pages, const visitor& who) : page_translator(site_pages, reader_of(who))
+    {}
+    page_translator(const pages& site_pages, reader who)
+        : localizer(site_pages.translations(), who), seen_by(std::move(who))
+    {}
 
     reader seen_by;
 };

@@ -88,29 +88,29 @@ public:
 
     // The catalogue of the pages' texts.
     const catalogue& translations() const { return texts_; }
-    // A text from the catalogue. The second overload picks the plural form for `n` and fills in {n}.
+    // A text from the catalogue. The second overload picks the plural form for `count` and fills in {n}.
     std::string text(std::string_view language, std::string_view msgid, const values& args = {}) const
     {
         return texts_.text(language, msgid, args);
     }
-    std::string text(std::string_view language, std::string_view one, std::string_view many, std::int64_t n,
-        const values& args = {}) const
+    std::string text(std::string_view language, std::string_view one, std::string_view many,
+        std::int64_t count, const values& args = {}) const
     {
-        return texts_.text(language, one, many, n, args);
+        return texts_.text(language, one, many, count, args);
     }
 
     // Times as a texts::localizer formats them.
-    std::string format_time(base::time_point t, base::time_point now, const reader& who) const
+    std::string format_time(base::time_point time, base::time_point now, const reader& who) const
     {
-        return localizer(texts_, who, now).format_time(t);
+        return localizer(texts_, who, now).format_time(time);
     }
-    std::string format_day(base::time_point t, const reader& who) const
+    std::string format_day(base::time_point time, const reader& who) const
     {
-        return localizer(texts_, who).format_day(t);
+        return localizer(texts_, who).format_day(time);
     }
-    std::string time_ago(base::time_point t, base::time_point now, const reader& who) const
+    std::string time_ago(base::time_point time, base::time_point now, const reader& who) const
     {
-        return localizer(texts_, who, now).time_ago(t);
+        return localizer(texts_, who, now).time_ago(time);
     }
 
     // "/assets/<hash>.site.css": the name changes with the content, so it may be cached forever.

@@ -64,7 +64,7 @@ public:
     // The translatable message for pages, if there is one. Its placeholder {field} is filled with the field's
     // label.
     const input::error_message& user_message() const { return user_message_; }
-    void set_user_message(input::error_message s) { user_message_ = std::move(s); }
+    void set_user_message(input::error_message message) { user_message_ = std::move(message); }
 
 private:
     error_kind kind_;

@@ -16,7 +16,7 @@ struct school
 };
 
 // Sets the branding for all pages of this process from now on. Thread safe.
-void set_school(school s);
+void set_school(school branding);
 school current_school();
 std::string name_of_school(); // our own name if the school has set none
 

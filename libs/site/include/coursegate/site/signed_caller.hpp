@@ -41,12 +41,12 @@ struct signed_request
 std::string signed_headers(const http::headers& all);
 
 // The header's value: <base64url(json)>.<base64url(HMAC-SHA256)>.
-std::string sign_caller(
-    const base::secret& token, const signed_request& r, const caller& c, base::time_point now = base::now());
+std::string sign_caller(const base::secret& token, const signed_request& request, const caller& sender,
+    base::time_point now = base::now());
 
 // Returns nullopt for a header that was not signed with this token for this request, or is older than
 // signature_ttl. Within that time replay_guard refuses a second arrival.
-std::optional<caller> read_caller(const base::secret& token, const signed_request& r, std::string_view header,
-    base::time_point now = base::now());
+std::optional<caller> read_caller(const base::secret& token, const signed_request& request,
+    std::string_view header, base::time_point now = base::now());
 
 } // namespace coursegate::site

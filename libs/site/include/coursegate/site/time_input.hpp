@@ -18,7 +18,7 @@ struct time_input
     std::string repeat;    // "first" or "second", where the clocks show `local` twice
 };
 
-time_input to_time_input(base::time_point t, const std::string& time_zone);
+time_input to_time_input(base::time_point time, const std::string& time_zone);
 
 // Throws `request_error` naming `field` if the text is no time, the zone is unknown, the clocks jump over the time, or
 // they show it twice and `repeat` has not chosen.
@@ -26,11 +26,11 @@ base::time_point validate_time_input(const time_input& typed, const std::string&
 
 // The same time of day, `days` later in the calendar of the zone. A time that the clocks jump over becomes the moment
 // of the jump, and a time that they show twice becomes the first.
-base::time_point add_calendar_days(base::time_point t, int days, const std::string& time_zone);
+base::time_point add_calendar_days(base::time_point time, int days, const std::string& time_zone);
 
-// The days from the day of `t` in the zone to `day` ("2027-09-06"). Throws `request_error` naming `field`.
+// The days from the day of `time` in the zone to `day` ("2027-09-06"). Throws `request_error` naming `field`.
 int calendar_days_until(
-    base::time_point t, const std::string& time_zone, const std::string& day, const std::string& field);
+    base::time_point time, const std::string& time_zone, const std::string& day, const std::string& field);
 
 // For a form: `zones.cities` and `zones.others` (value, label, is_chosen); `is_repeated`, and then `first` and
 // `second` (zone, is_chosen).

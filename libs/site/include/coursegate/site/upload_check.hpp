@@ -7,11 +7,11 @@
 
 namespace coursegate::site {
 
-inline bool needs_upload_check(const slices::route& r)
+inline bool needs_upload_check(const slices::route& route)
 {
     constexpr std::size_t max_unchecked_bytes = 128 << 10;
-    return r.body_limit > max_unchecked_bytes &&
-           (r.open_to == slices::audience::students || r.open_to == slices::audience::anybody);
+    return route.body_limit > max_unchecked_bytes &&
+           (route.open_to == slices::audience::students || route.open_to == slices::audience::anybody);
 }
 
 } // namespace coursegate::site

@@ -13,9 +13,9 @@ namespace coursegate::slices {
 // The modules of which at least one migration is applied. Any role may ask.
 module_set installed_modules(db::transaction& tx);
 
-// The tables of `s` that have rows and are not `disposable`, sorted: {"billing.orders"}. The outbox counts,
+// The tables of `declared` that have rows and are not `disposable`, sorted: {"billing.orders"}. The outbox counts,
 // because its events would be lost, and so do the views of `in_use`. For the owner of the database.
-std::vector<std::string> tables_with_data(db::transaction& tx, const slice& s);
+std::vector<std::string> tables_with_data(db::transaction& tx, const slice& declared);
 
 // Throws std::runtime_error with the reason if a module is installed, is not enabled, and holds data.
 // Changes nothing.

@@ -15,12 +15,12 @@ namespace coursegate::slices {
 // Gives `keys` the slice's own HMAC key, which is encrypted in the slice's table lookup_key. The first daemon of a new
 // slice generates the key. A slice that already has HMACs keeps the last key of SECRET_KEY, under which they were
 // made. `keys` must outlive the task.
-async::task<void> load_lookup_key(db::pool& db, const slice& s, base::keyring& keys);
+async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::keyring& keys);
 
 // Re-encrypts with the first key what older keys have encrypted, a few table pages per transaction. Locked rows are
 // skipped until the next run. Any number of processes may run it at once. A crash leaves each value intact, under
 // either the old or the new key.
-async::task<void> reencrypt_columns(db::pool& db, const slice& s, const base::keyring& keys);
+async::task<void> reencrypt_columns(db::pool& db, const slice& declared, const base::keyring& keys);
 
 // Counts the encrypted values of the whole database by the prefix of the key that encrypted them
 // (base::keyring::current_key_prefix). For the database owner; the tables may be of another version.

@@ -23,7 +23,7 @@ enum class audience
     providers, // external servers: they get no session, and the service gets the raw body
 };
 
-std::string_view to_string(audience a); // "students", as in slice.json
+std::string_view to_string(audience value); // "students", as in slice.json
 
 // What a page is to the core, which links to it without knowing its path or its service (page_roles.hpp).
 enum class page_role

@@ -83,7 +83,7 @@ const std::vector<slice>& all();
 const slice& find(const std::string& service);
 
 // The queues of one service, or of all that are enabled.
-amqp::topology topology_of(const slice& s);
+amqp::topology topology_of(const slice& declared);
 amqp::topology full_topology();
 
 // The versioned migrations of the enabled slices, and then the repeatable ones. In both groups the core comes first, and

@@ -31,7 +31,7 @@ enum class right
 inline constexpr std::array grantable_rights{right::students, right::homework, right::course, right::sales,
     right::sign_in_links, right::exports, right::refunds, right::large_codes, right::free_access};
 
-std::string_view to_string(right r); // "students", as in slice.json, the database and the API
+std::string_view to_string(right value); // "students", as in slice.json, the database and the API
 std::optional<right> parse_right(std::string_view name);
 
 } // namespace coursegate::slices

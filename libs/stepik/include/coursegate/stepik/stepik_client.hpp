@@ -90,7 +90,7 @@ public:
 
     // `web`, `budget` and `gate` must outlive the client. Used on one executor. With a gate, calls reach the budget
     // through it, and each course has its own circuit breaker.
-    stepik_client(async::executor ex, http::client& web, budget::rate_limiter& budget, settings s,
+    stepik_client(async::executor ex, http::client& web, budget::rate_limiter& budget, settings options,
         call_gate* gate = nullptr);
     ~stepik_client();
 

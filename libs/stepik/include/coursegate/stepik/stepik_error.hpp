@@ -23,13 +23,13 @@ enum class stepik_errc
 };
 
 const std::error_category& stepik_category() noexcept;
-std::error_code make_error_code(stepik_errc e) noexcept;
+std::error_code make_error_code(stepik_errc code) noexcept;
 
 // True if the error may concern only the requested object, and not the course or its application.
-bool is_object_specific_error(const base::error& e);
+bool is_object_specific_error(const base::error& error);
 
 // True when asking again soon may help.
-bool is_transient_error(const base::error& e);
+bool is_transient_error(const base::error& error);
 
 } // namespace coursegate::stepik
 

@@ -34,7 +34,8 @@ struct stepik_visitor
 class stepik_login
 {
 public:
-    stepik_login(http::client& web, stepik_login_settings s) : web_(web), settings_(std::move(s)) {}
+    stepik_login(http::client& web, stepik_login_settings options) : web_(web), settings_(std::move(options))
+    {}
 
     // `verifier` is that of PKCE (RFC 7636). Stepik does not document PKCE; a server without it ignores the parameters.
     std::string authorization_url(
@@ -46,7 +47,8 @@ public:
 
     // Adds the person's emails, and those of `courses` that the person is enrolled in (only the first hundred are
     // checked). A field stays empty if Stepik does not respond.
-    async::task<stepik_account> load_account_details(stepik_visitor v, std::vector<std::int64_t> courses);
+    async::task<stepik_account> load_account_details(
+        stepik_visitor visitor, std::vector<std::int64_t> courses);
 
 private:
     async::task<base::result<stepik_tokens>> fetch_tokens(

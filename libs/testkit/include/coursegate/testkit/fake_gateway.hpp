@@ -30,7 +30,10 @@ public:
 
     // For the server's settings.
     site::inner_settings settings() const { return {"127.0.0.1", 0, token_}; }
-    void forward_to(const site::inner_server& s) { url_ = "http://127.0.0.1:" + std::to_string(s.port()); }
+    void forward_to(const site::inner_server& server)
+    {
+        url_ = "http://127.0.0.1:" + std::to_string(server.port());
+    }
 
     using fields = std::vector<std::pair<std::string, std::string>>;
 
@@ -56,19 +59,19 @@ public:
     test_response call(const site::visitor& who, const std::string& method, const std::string& target,
         const std::string& body = {}, const fields& headers = {{"Content-Type", "application/json"}})
     {
-        http::client_request r;
-        r.method = method;
-        r.url = url_ + target;
-        r.body = body;
+        http::client_request request;
+        request.method = method;
+        request.url = url_ + target;
+        request.body = body;
         for (const auto& [name, value] : headers)
-            r.headers.set(name, value);
+            request.headers.set(name, value);
         site::caller by{who, "203.0.113.7", base::to_string(base::new_uuid())};
         if (!who.teams.empty())
             by.who.route_needs = required_right(method, target.substr(0, target.find('?')));
-        r.headers.set(std::string(site::caller_header),
-            site::sign_caller(token_, {method, target, body, site::signed_headers(r.headers)}, by));
-        site::announce_body(token_, target, r);
-        auto got = run(loop_, [&] { return web_.send(r); });
+        request.headers.set(std::string(site::caller_header),
+            site::sign_caller(token_, {method, target, body, site::signed_headers(request.headers)}, by));
+        site::announce_body(token_, target, request);
+        auto got = run(loop_, [&] { return web_.send(request); });
         REQUIRE(got.has_value());
         test_response out{got->status, got->headers, std::move(got->body)};
         if (out.headers.get("Content-Type").value_or("").starts_with(site::part_type)) {

@@ -16,10 +16,10 @@ inline std::string text_of_pdf(const std::string& bytes)
 {
     const auto file = std::filesystem::temp_directory_path() / (base::to_string(base::new_uuid()) + ".pdf");
     std::ofstream(file, std::ios::binary) << bytes;
-    process_options o;
-    o.program = "/usr/bin/pdftotext";
-    o.arguments = {"-layout", file.string(), "-"};
-    process reader(std::move(o));
+    process_options options;
+    options.program = "/usr/bin/pdftotext";
+    options.arguments = {"-layout", file.string(), "-"};
+    process reader(std::move(options));
     const auto status = reader.wait(std::chrono::seconds(20));
     std::filesystem::remove(file);
     if (status != 0)

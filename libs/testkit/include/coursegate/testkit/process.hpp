@@ -32,8 +32,8 @@ struct process_options
 class process
 {
 public:
-    explicit process(process_options o); // starts it; throws std::system_error when it can't
-    ~process();                          // SIGKILL if it still runs, and waits
+    explicit process(process_options options); // starts it; throws std::system_error when it can't
+    ~process();                                // SIGKILL if it still runs, and waits
     process(const process&) = delete;
 
     pid_t pid() const { return pid_; }

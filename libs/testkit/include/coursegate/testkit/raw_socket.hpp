@@ -39,7 +39,7 @@ struct reply
 class peer
 {
 public:
-    explicit peer(tcp::socket s) : socket(std::move(s)) {}
+    explicit peer(tcp::socket connected) : socket(std::move(connected)) {}
 
     // False when the other side is gone.
     async::task<bool> send(std::string text)
@@ -168,11 +168,14 @@ class scripted_server
 public:
     using script = std::function<async::task<void>(peer&, int)>;
 
-    scripted_server(async::executor ex, script s) : state_(std::make_shared<state>(ex, std::move(s)))
+    scripted_server(async::executor ex, script behavior)
+        : state_(std::make_shared<state>(ex, std::move(behavior)))
     {
         asio::co_spawn(ex, run_accept_loop(state_), asio::detached);
     }
-    scripted_server(asio::io_context& loop, script s) : scripted_server(loop.get_executor(), std::move(s)) {}
+    scripted_server(asio::io_context& loop, script behavior)
+        : scripted_server(loop.get_executor(), std::move(behavior))
+    {}
     ~scripted_server()
     {
         boost::system::error_code ignored;
@@ -192,8 +195,8 @@ public:
 private:
     struct state
     {
-        state(const async::executor& ex, script s)
-            : acceptor(ex, tcp::endpoint(asio::ip::address_v4::loopback(), 0)), play(std::move(s))
+        state(const async::executor& ex, script behavior)
+            : acceptor(ex, tcp::endpoint(asio::ip::address_v4::loopback(), 0)), play(std::move(behavior))
         {}
         tcp::acceptor acceptor;
         script play;
@@ -201,23 +204,25 @@ private:
         std::vector<std::weak_ptr<peer>> open;
     };
 
-    static async::task<void> serve(std::shared_ptr<state> s, std::shared_ptr<peer> p, int number)
+    static async::task<void> serve(std::shared_ptr<state> server, std::shared_ptr<peer> client, int number)
     {
-        co_await s->play(*p, number);
+        co_await server->play(*client, number);
         boost::system::error_code ignored;
-        p->socket.close(ignored);
+        client->socket.close(ignored);
     }
 
-    static async::task<void> run_accept_loop(std::shared_ptr<state> s)
+    static async::task<void> run_accept_loop(std::shared_ptr<state> server)
     {
         for (;;) {
             boost::system::error_code ec;
-            auto socket = co_await s->acceptor.async_accept(asio::redirect_error(asio::use_awaitable, ec));
+            auto socket =
+                co_await server->acceptor.async_accept(asio::redirect_error(asio::use_awaitable, ec));
             if (ec)
                 co_return;
             const auto p = std::make_shared<peer>(std::move(socket));
-            s->open.push_back(p);
-            asio::co_spawn(s->acceptor.get_executor(), serve(s, p, ++s->accepted), asio::detached);
+            server->open.push_back(p);
+            asio::co_spawn(
+                server->acceptor.get_executor(), serve(server, p, ++server->accepted), asio::detached);
         }
     }
 

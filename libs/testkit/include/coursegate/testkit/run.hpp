@@ -54,7 +54,7 @@ class fake_clock final : public base::clock
 public:
     explicit fake_clock(base::time_point start = base::now()) : now_(start) {}
     base::time_point now() const override { return now_; }
-    void advance(std::chrono::microseconds d) { now_ += d; }
+    void advance(std::chrono::microseconds duration) { now_ += duration; }
 
 private:
     base::time_point now_;

@@ -42,15 +42,15 @@ public:
     bool has(std::string_view msgid) const;
 
     std::string text(std::string_view language, std::string_view msgid, const values& args = {}) const;
-    // Picks the plural form for `n` in this language, and fills in {n}.
-    std::string text(std::string_view language, std::string_view one, std::string_view many, std::int64_t n,
-        const values& args = {}) const;
+    // Picks the plural form for `count` in this language, and fills in {n}.
+    std::string text(std::string_view language, std::string_view one, std::string_view many,
+        std::int64_t count, const values& args = {}) const;
 };
 
 // "{lesson} of {course}" → lesson, course. The results point into `text`.
 std::vector<std::string_view> placeholders_in(std::string_view text);
 
 // "1 234 567" as this language writes whole numbers.
-std::string format_integer(std::int64_t n, std::string_view language);
+std::string format_integer(std::int64_t number, std::string_view language);
 
 } // namespace coursegate::texts

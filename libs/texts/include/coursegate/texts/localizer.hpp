@@ -43,13 +43,13 @@ public:
     {
         return all_.text(locale_.language, msgid, args);
     }
-    // Picks the plural form for `n`, and fills in {n}.
+    // Picks the plural form for `count`, and fills in {n}.
     std::string plural(
-        std::string_view one, std::string_view many, std::int64_t n, const values& args = {}) const
+        std::string_view one, std::string_view many, std::int64_t count, const values& args = {}) const
     {
-        return all_.text(locale_.language, one, many, n, args);
+        return all_.text(locale_.language, one, many, count, args);
     }
-    std::string number(std::int64_t n) const { return format_integer(n, locale_.language); }
+    std::string number(std::int64_t value) const { return format_integer(value, locale_.language); }
 
     // For what is read later, such as notifications, PDFs and link previews: a copy that writes the whole date, and
     // never "today".
@@ -57,23 +57,23 @@ public:
 
     // An event or a deadline: "today at 19:00 (Moscow, UTC+3)". It is the venue's time for an in-person event. Otherwise
     // it is the reader's time, or the organizer's when the reader's zone is unknown, which is stored as "UTC".
-    std::string format_event_time(base::time_point t, const event_zone& where = {}) const;
+    std::string format_event_time(base::time_point moment, const event_zone& where = {}) const;
     // A row of a log, in the reader's zone: "5 January at 14:03", "today at 14:03". The current year is left out.
-    std::string format_time(base::time_point t) const;
+    std::string format_time(base::time_point moment) const;
     // "19:00 (Moscow, UTC+3)", "16:00 UTC"
-    std::string format_clock(base::time_point t) const;
+    std::string format_clock(base::time_point moment) const;
     // "5 January 2027"
-    std::string format_day(base::time_point t) const;
+    std::string format_day(base::time_point moment) const;
     // The last day of what ends at `end`: "31 January 2027" for the midnight after it.
     std::string format_last_day(base::time_point end) const { return format_day(within_last_day(end)); }
     // format_last_day() of an end at the user's midnight, format_event_time() of any other end.
     std::string format_expiry(base::time_point end, const event_zone& where = {}) const;
     // "just now", "3 minutes ago"; after an hour, the same as format_time().
-    std::string time_ago(base::time_point t) const;
+    std::string time_ago(base::time_point moment) const;
 
 private:
     localizer in_zone_for(const event_zone& where) const;
-    std::string prepend_date(base::time_point t, const std::string& time) const;
+    std::string prepend_date(base::time_point moment, const std::string& time) const;
 
     const catalogue& all_;
     user_locale locale_;

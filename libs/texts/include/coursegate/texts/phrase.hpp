@@ -35,11 +35,11 @@ struct phrase
 };
 
 // A text that the catalogue lacks, such as a provider's own message, is returned as it is.
-std::string translate(const localizer& v, const phrase& p);
-std::string translate(const localizer& v, const std::vector<phrase>& sentences); // with spaces between them
+std::string translate(const localizer& tr, const phrase& sentence);
+std::string translate(const localizer& tr, const std::vector<phrase>& sentences); // with spaces between them
 
 // For logs, programs and the command line. Times are absolute: "2026-01-02 11:58 UTC".
-std::string in_english(const phrase& p);
+std::string in_english(const phrase& sentence);
 std::string in_english(const std::vector<phrase>& sentences);
 
 // A JSON array of objects with the members of `phrase`; times are ISO 8601. A string in the array is a phrase without

@@ -18,10 +18,10 @@ struct city
 // Where most students live, from west to east.
 std::span<const city> cities();
 
-// Minutes ahead of UTC at `t`. An unknown zone is UTC.
-int offset_of_zone(const std::string& time_zone, base::time_point t);
+// Minutes ahead of UTC at `moment`. An unknown zone is UTC.
+int offset_of_zone(const std::string& time_zone, base::time_point moment);
 
-// "Moscow, UTC+3": the zone's city in the reader's language where we know it, and its offset at `t`.
-std::string format_time_zone(const localizer& tr, const std::string& time_zone, base::time_point t);
+// "Moscow, UTC+3": the zone's city in the reader's language where we know it, and its offset at `moment`.
+std::string format_time_zone(const localizer& tr, const std::string& time_zone, base::time_point moment);
 
 } // namespace coursegate::texts
