@@ -44,7 +44,7 @@ struct failure
 // 1 for the first delivery. A header that is no number counts as 0 attempts.
 int attempt_of(const properties& metadata);
 
-// The routing key under which an event arrived, also if `received` is a copy; "" for a message put into the queue manually.
+// The routing key under which an event arrived, even in a copy; "" for a message put into the queue manually.
 // The broker checks only which login publishes under which key, so a message is trusted only as the event that its key
 // names.
 std::string original_routing_key(const message& received);

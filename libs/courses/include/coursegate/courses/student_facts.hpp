@@ -75,7 +75,8 @@ std::optional<student_facts> load_student_facts(
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
     db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items);
 
-// Replays the history of a course that load_student_facts() has not listed. `studied` needs its course and its syllabus.
+// Replays the history of a course that load_student_facts() has not listed.
+// `studied` needs its course and its syllabus.
 void read_held_lessons(db::transaction& tx, const base::uuid& user_id, student_course& studied);
 
 // Marks the student's grants that have no devices left.
