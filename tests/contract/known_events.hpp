@@ -35,16 +35,16 @@ known_event describe_event(std::filesystem::path folder)
     out.folder = std::move(folder);
     out.routing_key = out.type + ".v" + std::to_string(E::version);
     out.round_trip = [read](const nlohmann::json& data) -> base::result<nlohmann::json> {
-        const auto e = read(data);
-        if (!e.has_value())
-            return e.error();
-        return nlohmann::json::parse(events::wrap("contract", *e).data);
+        const auto event = read(data);
+        if (!event.has_value())
+            return event.error();
+        return nlohmann::json::parse(events::wrap("contract", *event).data);
     };
     out.rewrap = [read](const nlohmann::json& data) -> base::result<events::envelope> {
-        const auto e = read(data);
-        if (!e.has_value())
-            return e.error();
-        return events::wrap("contract", *e);
+        const auto event = read(data);
+        if (!event.has_value())
+            return event.error();
+        return events::wrap("contract", *event);
     };
     return out;
 }

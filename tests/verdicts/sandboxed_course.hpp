@@ -65,12 +65,13 @@ public:
     // Both at Boomstream and in the catalog.
     void set_subscription_type(const std::string& code, bool is_single)
     {
-        sandbox::subscription s;
-        s.code = code;
-        s.kind = is_single ? sandbox::subscription_kind::single : sandbox::subscription_kind::group;
+        sandbox::subscription subscription;
+        subscription.code = code;
+        subscription.kind =
+            is_single ? sandbox::subscription_kind::single : sandbox::subscription_kind::group;
         for (int n = 1; n <= video_count; ++n)
-            s.media.push_back(video_code(n));
-        boomstream_project().add_subscription(std::move(s));
+            subscription.media.push_back(video_code(n));
+        boomstream_project().add_subscription(std::move(subscription));
         sql(fmt::format(R"(
     insert into catalog.subscriptions (course_id, subscription_code, kind) values ({}, '{}', '{}')
     on conflict (course_id, subscription_code) do update set kind = excluded.kind)",
@@ -137,13 +138,13 @@ public:
             tx.exec(one_snapshot);
             video_codes out;
             const auto view = courses::read_student_snapshot(tx, user);
-            for_each_lesson(view, view.courses.at(0), [&](const courses::visible_lesson& l) {
-                if (l.seen != courses::display_state::open)
+            for_each_lesson(view, view.courses.at(0), [&](const courses::visible_lesson& lesson) {
+                if (lesson.seen != courses::display_state::open)
                     return;
-                for (const auto& part : l.trail.media) {
+                for (const auto& part : lesson.trail.media) {
                     auto& code = out[part.boom_media];
                     for (const auto& row :
-                        tx.exec(select_code, user, subscription_of(l.trail, part), part.boom_media))
+                        tx.exec(select_code, user, subscription_of(lesson.trail, part), part.boom_media))
                         code = decrypt_access_code(
                             keys, db::get<base::uuid>(row, "buyer_id"), db::get_bytes(row, "hash_ciphertext"))
                                    .value()
@@ -184,17 +185,17 @@ public:
     std::map<std::string, int> calls; // by method
 
 private:
-    async::task<http::response> handle_boomstream_request(http::request& r)
+    async::task<http::response> handle_boomstream_request(http::request& request)
     {
-        const auto method = r.path_parameters.at("item");
+        const auto method = request.path_parameters.at("item");
         ++calls[method];
         const auto how = inject(method);
         sandbox::response_info notes;
         if (how == injected_fault::nothing)
-            co_return api_.handle_request(r, notes);
+            co_return api_.handle_request(request, notes);
         if (how == injected_fault::lost_response)
-            api_.handle_request(r, notes);
-        const auto body = nlohmann::json::parse(r.body);
+            api_.handle_request(request, notes);
+        const auto body = nlohmann::json::parse(request.body);
         const auto hmac = hmac_of_code(keys, base::secret(body.value("hash", "")));
         sql(fmt::format(R"(
     insert into lost_calls select buyer_id, call_number from access.buyers
