@@ -219,10 +219,10 @@ private:
                 co_await server->acceptor.async_accept(asio::redirect_error(asio::use_awaitable, ec));
             if (ec)
                 co_return;
-            const auto p = std::make_shared<peer>(std::move(socket));
-            server->open.push_back(p);
+            const auto client = std::make_shared<peer>(std::move(socket));
+            server->open.push_back(client);
             asio::co_spawn(
-                server->acceptor.get_executor(), serve(server, p, ++server->accepted), asio::detached);
+                server->acceptor.get_executor(), serve(server, client, ++server->accepted), asio::detached);
         }
     }
 
