@@ -23,10 +23,10 @@ namespace coursegate::sandbox {
 namespace {
 
 // A browser's /favicon.ico is not a call to the player.
-bool is_player_path(const http::request& r)
+bool is_player_path(const http::request& request)
 {
-    const auto code = r.path_parameters.find("code");
-    return code == r.path_parameters.end() ||
+    const auto code = request.path_parameters.find("code");
+    return code == request.path_parameters.end() ||
            (code->second.size() == 8 &&
                std::ranges::all_of(code->second, [](unsigned char c) { return std::isalnum(c) != 0; }));
 }
@@ -38,20 +38,20 @@ async::task<http::response> unknown_route_response()
 
 // Maps the sandbox's equivalents of links to t.me to /phone: a bot with ?start=, ?startchannel or ?startgroup,
 // a public channel or its post, /+invitation and /$invoice.
-std::optional<std::string> phone_page_url(world& w, const http::request& r)
+std::optional<std::string> phone_page_url(world& state, const http::request& request)
 {
-    const auto name = r.path.substr(1, r.path.find('/', 1) - 1);
+    const auto name = request.path.substr(1, request.path.find('/', 1) - 1);
     if (name.starts_with('$'))
         return "/phone#invoice=" + base::percent_encode(name.substr(1));
-    if (w.messenger.find_chat_by_link(name) != nullptr)
+    if (state.messenger.find_chat_by_link(name) != nullptr)
         return "/phone#chat=" + base::percent_encode(name);
-    const auto add = r.query.get("startchannel") ? "&add=channel"
-                     : r.query.get("startgroup") ? "&add=supergroup"
-                                                 : "";
-    for (const auto& [id, b] : w.messenger.bots())
-        if (w.messenger.find_account(id)->username == name)
+    const auto add = request.query.get("startchannel") ? "&add=channel"
+                     : request.query.get("startgroup") ? "&add=supergroup"
+                                                       : "";
+    for (const auto& [id, b] : state.messenger.bots())
+        if (state.messenger.find_account(id)->username == name)
             return "/phone#bot=" + name +
-                   "&start=" + base::percent_encode(r.query.get("start").value_or("")) + add;
+                   "&start=" + base::percent_encode(request.query.get("start").value_or("")) + add;
     return std::nullopt;
 }
 
@@ -60,114 +60,123 @@ async::task<http::response> redirect_to(std::string address)
     co_return http::response::redirect(std::move(address));
 }
 
-http::response image_response(const world& w, std::int64_t id, int width, int height)
+http::response image_response(const world& state, std::int64_t id, int width, int height)
 {
-    if (const auto own = w.school.images.find(id); own != w.school.images.end())
+    if (const auto own = state.school.images.find(id); own != state.school.images.end())
         return http::response::text(200, own->second, "image/png");
     const auto seed = static_cast<std::uint64_t>(id);
     return http::response::text(200, generate_placeholder_image(seed, width, height), "image/jpeg");
 }
 
-http::response poster_of_video(const world& w, const http::request& r)
+http::response poster_of_video(const world& state, const http::request& request)
 {
-    const auto& code = r.path_parameters.at("code");
-    const auto* const of = w.project_with_media(code);
+    const auto& code = request.path_parameters.at("code");
+    const auto* const of = state.project_with_media(code);
     const auto* const video = of == nullptr ? nullptr : of->find_media(code);
     if (video == nullptr)
         return http::response::error(404, "not_found", "no such video");
-    return image_response(w, video->lesson, 320, 180);
+    return image_response(state, video->lesson, 320, 180);
 }
 
-http::response cover_of_course(const world& w, const http::request& r)
+http::response cover_of_course(const world& state, const http::request& request)
 {
-    const auto id = to_integer(r.path_parameters.at("course"));
-    if (!id || w.find_course(*id) == nullptr)
+    const auto id = to_integer(request.path_parameters.at("course"));
+    if (!id || state.find_course(*id) == nullptr)
         return http::response::error(404, "not_found", "no such course");
-    return image_response(w, *id, 320, 320);
+    return image_response(state, *id, 320, 320);
 }
 
 } // namespace
 
 // NOLINTNEXTLINE(readability-function-size): this is a table.
-std::vector<http::route> routes(world& w, fault_injector& st, stepik_api& stepik, boomstream_api& boomstream,
-    telegram_api& telegram, payment_webhooks& webhooks)
+std::vector<http::route> routes(world& state, fault_injector& injector, stepik_api& stepik,
+    boomstream_api& boomstream, telegram_api& telegram, payment_webhooks& webhooks)
 {
     // Both services live below /api and are told apart by the object's name.
-    const auto api_get = [&](http::request& r) {
-        const auto object = r.path_parameters.find("object")->second;
+    const auto api_get = [&](http::request& request) {
+        const auto object = request.path_parameters.find("object")->second;
         if (boomstream_api::serves_api_object(object))
-            return st.handle(
-                target::boomstream, r, [&](response_info& a) { return boomstream.handle_request(r, a); });
-        return st.handle(target::stepik, r, [&](response_info& a) { return stepik.handle_get(r, a); });
+            return injector.handle(target::boomstream, request,
+                [&](response_info& info) { return boomstream.handle_request(request, info); });
+        return injector.handle(
+            target::stepik, request, [&](response_info& info) { return stepik.handle_get(request, info); });
     };
-    const auto api_post = [&](http::request& r) {
-        const auto object = r.path_parameters.find("object")->second;
+    const auto api_post = [&](http::request& request) {
+        const auto object = request.path_parameters.find("object")->second;
         if (boomstream_api::serves_api_object(object))
-            return st.handle(
-                target::boomstream, r, [&](response_info& a) { return boomstream.handle_request(r, a); });
-        return st.handle(target::stepik, r, [&](response_info& a) { return stepik.handle_post(r, a); });
+            return injector.handle(target::boomstream, request,
+                [&](response_info& info) { return boomstream.handle_request(request, info); });
+        return injector.handle(
+            target::stepik, request, [&](response_info& info) { return stepik.handle_post(request, info); });
     };
-    const auto token = [&](http::request& r) {
-        return st.handle(target::stepik, r, [&](response_info& a) { return issue_stepik_token(w, r, a); });
+    const auto token = [&](http::request& request) {
+        return injector.handle(target::stepik, request,
+            [&](response_info& info) { return issue_stepik_token(state, request, info); });
     };
-    const auto authorize = [&](http::request& r) {
-        return st.handle(target::stepik, r, [&](response_info& a) { return authorize_at_stepik(w, r, a); });
+    const auto authorize = [&](http::request& request) {
+        return injector.handle(target::stepik, request,
+            [&](response_info& info) { return authorize_at_stepik(state, request, info); });
     };
-    const auto player = [&](http::request& r) {
-        if (auto phone = phone_page_url(w, r))
+    const auto player = [&](http::request& request) {
+        if (auto phone = phone_page_url(state, request))
             return redirect_to(std::move(*phone));
-        if (!is_player_path(r))
+        if (!is_player_path(request))
             return unknown_route_response();
-        return st.handle(target::boomstream, r, [&](response_info& a) { return show_player(w, r, a); });
+        return injector.handle(target::boomstream, request,
+            [&](response_info& info) { return show_player(state, request, info); });
     };
-    const auto config = [&](http::request& r) {
-        if (!is_player_path(r))
+    const auto config = [&](http::request& request) {
+        if (!is_player_path(request))
             return unknown_route_response();
-        return st.handle(target::boomstream, r, [&](response_info& a) { return player_config(w, r, a); });
+        return injector.handle(target::boomstream, request,
+            [&](response_info& info) { return player_config(state, request, info); });
     };
 
-    const auto poster = [&](http::request& r) {
-        if (!is_player_path(r))
+    const auto poster = [&](http::request& request) {
+        if (!is_player_path(request))
             return unknown_route_response();
-        return st.handle(target::boomstream, r, [&](response_info&) { return poster_of_video(w, r); });
+        return injector.handle(
+            target::boomstream, request, [&](response_info&) { return poster_of_video(state, request); });
     };
-    const auto cover = [&](http::request& r) {
-        return st.handle(target::stepik, r, [&](response_info&) { return cover_of_course(w, r); });
+    const auto cover = [&](http::request& request) {
+        return injector.handle(
+            target::stepik, request, [&](response_info&) { return cover_of_course(state, request); });
     };
 
-    const auto bot = [&](http::request& r) {
-        if (!telegram_api::is_bot_api_path(r)) {
-            const auto address = phone_page_url(w, r);
+    const auto bot = [&](http::request& request) {
+        if (!telegram_api::is_bot_api_path(request)) {
+            const auto address = phone_page_url(state, request);
             return address ? redirect_to(*address) : unknown_route_response();
         }
-        return st.handle_async(
-            target::telegram, r, [&](response_info& a) { return telegram.handle_method_call(r, a); });
+        return injector.handle_async(target::telegram, request,
+            [&](response_info& info) { return telegram.handle_method_call(request, info); });
     };
-    const auto bot_file = [&](http::request& r) {
-        if (!telegram_api::is_bot_api_path(r))
+    const auto bot_file = [&](http::request& request) {
+        if (!telegram_api::is_bot_api_path(request))
             return unknown_route_response();
-        return st.handle(
-            target::telegram, r, [&](response_info& a) { return telegram.serve_file_download(r, a); });
+        return injector.handle(target::telegram, request,
+            [&](response_info& info) { return telegram.serve_file_download(request, info); });
     };
 
-    const auto yookassa = [&](http::request& r) {
-        return st.handle(
-            target::yookassa, r, [&](response_info& a) { return handle_yookassa_request(w, r, a); });
+    const auto yookassa = [&](http::request& request) {
+        return injector.handle(target::yookassa, request,
+            [&](response_info& info) { return handle_yookassa_request(state, request, info); });
     };
-    const auto stripe = [&](http::request& r) {
-        return st.handle(target::stripe, r, [&](response_info&) { return handle_stripe_request(w, r); });
+    const auto stripe = [&](http::request& request) {
+        return injector.handle(
+            target::stripe, request, [&](response_info&) { return handle_stripe_request(state, request); });
     };
-    const auto crypto_pay = [&](http::request& r) {
-        return st.handle(
-            target::crypto_pay, r, [&](response_info& a) { return handle_crypto_pay_request(w, r, a); });
+    const auto crypto_pay = [&](http::request& request) {
+        return injector.handle(target::crypto_pay, request,
+            [&](response_info& info) { return handle_crypto_pay_request(state, request, info); });
     };
 
     std::vector<http::route> out;
-    for (auto& group : {course_routes(w), student_routes(w), pass_routes(w), fault_routes(w),
-             game_day_routes(w), settings_routes(w), call_log_routes(w), subscription_routes(w),
-             telegram_routes(w), chat_routes(w), star_routes(w), gift_routes(w), payment_routes(w, webhooks),
-             phone_routes(w, st.waiting()), page_routes(), stepik_page_routes(w), login_widget_routes(w),
-             model_routes(w)})
+    for (auto& group : {course_routes(state), student_routes(state), pass_routes(state), fault_routes(state),
+             game_day_routes(state), settings_routes(state), call_log_routes(state),
+             subscription_routes(state), telegram_routes(state), chat_routes(state), star_routes(state),
+             gift_routes(state), payment_routes(state, webhooks), phone_routes(state, injector.waiting()),
+             page_routes(), stepik_page_routes(state), login_widget_routes(state), model_routes(state)})
         out.insert(out.end(), group.begin(), group.end());
 
     out.push_back({"POST", "/oauth2/token/", token});
@@ -195,8 +204,9 @@ std::vector<http::route> routes(world& w, fault_injector& st, stepik_api& stepik
     for (const auto* pattern : {"checkout/sessions", "checkout/sessions/{item}/expire", "refunds",
              "payment_intents", "payment_methods/{item}/detach"})
         out.push_back({"POST", std::string("/stripe/v1/") + pattern, stripe});
-    const auto model = [&](http::request& r) {
-        return st.handle(target::model, r, [&](response_info&) { return handle_model_request(w, r); });
+    const auto model = [&](http::request& request) {
+        return injector.handle(
+            target::model, request, [&](response_info&) { return handle_model_request(state, request); });
     };
     for (const auto* path : {"chat/completions", "messages", "images/generations"})
         out.push_back({"POST", std::string("/model/v1/") + path, model});

@@ -14,8 +14,8 @@
 namespace coursegate::sandbox {
 
 // The arguments must outlive the routes.
-std::vector<http::route> routes(world& w, fault_injector& st, stepik_api& stepik, boomstream_api& boomstream,
-    telegram_api& telegram, payment_webhooks& webhooks);
+std::vector<http::route> routes(world& state, fault_injector& injector, stepik_api& stepik,
+    boomstream_api& boomstream, telegram_api& telegram, payment_webhooks& webhooks);
 
 // What the sandbox's server needs besides address and port: no access log (the sandbox counts calls itself,
 // and a key in a query must not reach a log), long URLs, long waits.

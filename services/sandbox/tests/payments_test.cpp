@@ -102,7 +102,7 @@ TEST_CASE("a YooKassa idempotency key returns its first response for a day")
     CHECK(other.status == 400);
     CHECK(other.value["parameter"] == "Idempotence-Key");
     CHECK(p.call_yookassa("POST", "payments", payment_body(), "").status == 400);
-    CHECK(p.w.yookassa.payments().size() == 1);
+    CHECK(p.state.yookassa.payments().size() == 1);
     p.clock.advance(25h);
     CHECK(p.call_yookassa("POST", "payments", payment_body("2.00"), "key-1").status == 200);
     CHECK(p.send("GET", "/yookassa/v3/me").value["code"] == "invalid_credentials");
@@ -125,7 +125,7 @@ TEST_CASE("YooKassa names what is wrong with a receipt")
     CHECK(
         refused([](json& r) { r["receipt"]["items"][0].erase("vat_code"); }) == "receipt.items[0].vat_code");
     CHECK(refused([](json& r) { r["amount"]["value"] = "1500.5"; }) == "amount.value");
-    CHECK(p.w.yookassa.payments().empty());
+    CHECK(p.state.yookassa.payments().empty());
 }
 
 TEST_CASE("partial refunds are limited to the amount paid")
@@ -211,7 +211,7 @@ TEST_CASE("Crypto Pay takes a call in any form, and names what is wrong")
     const json back{{"user_id", user}, {"asset", "USDT"}, {"amount", "2.6"}, {"spend_id", "refund-7"}};
     CHECK(p.call_crypto_pay("transfer", back).value["result"]["status"] == "completed");
     CHECK(p.call_crypto_pay("transfer", back).status == 400);
-    CHECK(p.w.crypto_pay.transfers().size() == 1);
+    CHECK(p.state.crypto_pay.transfers().size() == 1);
 }
 
 TEST_CASE("a payment webhook is retried until it gets 200, with the injected faults")

@@ -52,28 +52,28 @@ public:
         const std::vector<std::pair<std::string, std::string>>& headers = {},
         std::chrono::milliseconds deadline = std::chrono::seconds(10), bool accept_gzip = false)
     {
-        auto r = make_request(method, target, body);
-        r.deadline = deadline;
-        r.accept_gzip = accept_gzip;
+        auto request = make_request(method, target, body);
+        request.deadline = deadline;
+        request.accept_gzip = accept_gzip;
         for (const auto& [name, value] : headers)
-            r.headers.set(name, value);
-        return testkit::run(loop, [this, r] { return send_async(r); });
+            request.headers.set(name, value);
+        return testkit::run(loop, [this, request] { return send_async(request); });
     }
 
     // For calls side by side.
     http::client_request make_request(
         const std::string& method, const std::string& target, const std::string& body = {}) const
     {
-        http::client_request r;
-        r.method = method;
-        r.url = "http://127.0.0.1:" + std::to_string(server_.port()) + target;
-        r.body = body;
-        return r;
+        http::client_request request;
+        request.method = method;
+        request.url = "http://127.0.0.1:" + std::to_string(server_.port()) + target;
+        request.body = body;
+        return request;
     }
-    async::task<test_response> send_async(http::client_request r)
+    async::task<test_response> send_async(http::client_request request)
     {
         test_response out;
-        auto got = co_await client_.send(std::move(r));
+        auto got = co_await client_.send(std::move(request));
         if (!got) {
             out.error = got.error();
             co_return out;
@@ -141,7 +141,7 @@ public:
 
     boost::asio::io_context loop;
     testkit::fake_clock clock{base::parse_iso8601("2026-01-02T03:04:05.678Z").value()};
-    world w{clock, sample_data()};
+    world state{clock, sample_data()};
 
 private:
     static http::client_settings client_settings()
@@ -151,14 +151,14 @@ private:
         return out;
     }
 
-    fault_injector injector_{w};
-    stepik_api stepik_{w};
-    boomstream_api boomstream_{w};
-    telegram_webhooks webhooks_{loop.get_executor(), w, injector_.waiting()};
-    telegram_api telegram_{w, injector_.waiting(), webhooks_};
-    payment_webhooks payment_webhooks_{loop.get_executor(), w, injector_.waiting()};
+    fault_injector injector_{state};
+    stepik_api stepik_{state};
+    boomstream_api boomstream_{state};
+    telegram_webhooks webhooks_{loop.get_executor(), state, injector_.waiting()};
+    telegram_api telegram_{state, injector_.waiting(), webhooks_};
+    payment_webhooks payment_webhooks_{loop.get_executor(), state, injector_.waiting()};
     http::server server_{loop.get_executor(), server_settings("127.0.0.1", 0),
-        routes(w, injector_, stepik_, boomstream_, telegram_, payment_webhooks_)};
+        routes(state, injector_, stepik_, boomstream_, telegram_, payment_webhooks_)};
     http::client client_;
     std::map<std::string, std::string> tokens_;
 };

@@ -231,7 +231,7 @@ TEST_CASE("ids come back in the order asked, unknown ones left out, in both spel
 
     std::string many = "/api/steps?";
     int count = 0;
-    for (const auto& s : p.w.classrooms()[0]->course.sections())
+    for (const auto& s : p.state.classrooms()[0]->course.sections())
         for (const auto& l : s.lessons)
             for (const auto& st : l.steps)
                 if (count < 100) {

@@ -132,7 +132,7 @@ TEST_CASE("a long poll ends with the first update, or by another call")
             sandbox_fixture::test_response out;
             async::task_group side(p.loop.get_executor());
             side.spawn("poll", [&]() -> async::task<void> { out = co_await p.send_async(poll(99)); });
-            const auto& state = p.w.messenger.find_bot(telegram::messenger::first_bot)->polling;
+            const auto& state = p.state.messenger.find_bot(telegram::messenger::first_bot)->polling;
             const auto is_waiting = [&] { return state.waiting != 0; };
             const bool waits = co_await testkit::eventually_async(5s, is_waiting);
             CHECK(waits);
@@ -143,9 +143,9 @@ TEST_CASE("a long poll ends with the first update, or by another call")
     };
 
     const auto received = interrupted([&]() -> async::task<void> {
-        const auto& who = *p.w.find_telegram_account(ann);
-        p.w.messenger.send_user_message(
-            p.w.messenger.ensure_private_chat(who, *p.w.messenger.find_bot(telegram::messenger::first_bot)),
+        const auto& who = *p.state.find_telegram_account(ann);
+        p.state.messenger.send_user_message(p.state.messenger.ensure_private_chat(who,
+                                                *p.state.messenger.find_bot(telegram::messenger::first_bot)),
             who, "now");
         co_return;
     });

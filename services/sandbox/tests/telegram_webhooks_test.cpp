@@ -95,9 +95,9 @@ TEST_CASE("a webhook gets what was waiting and what comes, with its secret, once
     };
     p.send_as_user(ann, "hear?");
     p.wait_for_texts(3);
-    const auto answered = [&] { return !p.w.messenger.ledger.empty(); };
+    const auto answered = [&] { return !p.state.messenger.ledger.empty(); };
     CHECK(testkit::run(p.loop, [&] { return testkit::eventually_async(5s, answered); }));
-    CHECK(p.w.messenger.ledger[0].text == "I heard");
+    CHECK(p.state.messenger.ledger[0].text == "I heard");
 
     CHECK(p.call_bot("deleteWebhook").value["description"] == "Webhook was deleted");
     CHECK(p.call_bot("deleteWebhook").value["description"] == "Webhook is already deleted");
@@ -145,7 +145,9 @@ TEST_CASE("a webhook that is gone for 23 hours is disabled")
     p.wait_for_texts(2);
     CHECK(p.webhook_info()["url"] != "");
     p.clock.advance(23h);
-    const auto is_given_up = [&] { return !p.w.messenger.find_bot(telegram::messenger::first_bot)->webhook; };
+    const auto is_given_up = [&] {
+        return !p.state.messenger.find_bot(telegram::messenger::first_bot)->webhook;
+    };
     CHECK(testkit::run(p.loop, [&] { return testkit::eventually_async(5s, is_given_up); }));
     CHECK(p.call_bot("getUpdates").value["result"].size() == 1); // an hour is left to poll it
 }

@@ -11,11 +11,11 @@ namespace {
 constexpr std::chrono::hours ahead_of_utc{3};
 }
 
-std::string format_moscow_time(std::optional<base::time_point> t)
+std::string format_moscow_time(std::optional<base::time_point> moment)
 {
-    if (!t)
+    if (!moment)
         return "0000-00-00 00:00:00";
-    const auto local = *t + ahead_of_utc;
+    const auto local = *moment + ahead_of_utc;
     const auto day = std::chrono::floor<std::chrono::days>(local);
     const std::chrono::year_month_day date{day};
     const std::chrono::hh_mm_ss time{std::chrono::floor<std::chrono::seconds>(local - day)};

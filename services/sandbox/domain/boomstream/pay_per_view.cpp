@@ -42,9 +42,9 @@ const std::error_category& ppv_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(ppv_errc e) noexcept
+std::error_code make_error_code(ppv_errc code) noexcept
 {
-    return {static_cast<int>(e), ppv_category()};
+    return {static_cast<int>(code), ppv_category()};
 }
 
 std::string without_hyphens(std::string_view code)
@@ -92,26 +92,26 @@ const subscription* project::find_subscription(std::string_view code) const
     return const_cast<project*>(this)->find_mutable_subscription(code);
 }
 
-buyer* project::find_live_buyer(subscription& s, std::string_view hash)
+buyer* project::find_live_buyer(subscription& subscription, std::string_view hash)
 {
-    const auto at = s.by_hash.find(std::string(hash));
-    if (at == s.by_hash.end() || !s.buyers[at->second].live)
+    const auto at = subscription.by_hash.find(std::string(hash));
+    if (at == subscription.by_hash.end() || !subscription.buyers[at->second].live)
         return nullptr;
-    return &s.buyers[at->second];
+    return &subscription.buyers[at->second];
 }
 
-void project::add_media(media_item m)
+void project::add_media(media_item video)
 {
-    const auto [at, is_new] = media_by_code_.emplace(m.code, media_.size());
+    const auto [at, is_new] = media_by_code_.emplace(video.code, media_.size());
     if (is_new)
-        media_.push_back(std::move(m));
+        media_.push_back(std::move(video));
     else
-        media_[at->second] = std::move(m);
+        media_[at->second] = std::move(video);
 }
 
 void project::remove_media(const std::string& code)
 {
-    std::erase_if(media_, [&](const media_item& m) { return m.code == code; });
+    std::erase_if(media_, [&](const media_item& video) { return video.code == code; });
     media_by_code_.clear();
     for (std::size_t i = 0; i < media_.size(); ++i)
         media_by_code_[media_[i].code] = i;
@@ -119,164 +119,168 @@ void project::remove_media(const std::string& code)
         std::erase(s.media, code);
 }
 
-subscription& project::add_subscription(subscription s)
+subscription& project::add_subscription(subscription subscription)
 {
-    if (auto* const known = find_mutable_subscription(s.code)) {
-        s.buyers = std::move(known->buyers);
-        s.by_hash = std::move(known->by_hash);
-        *known = std::move(s);
+    if (auto* const known = find_mutable_subscription(subscription.code)) {
+        subscription.buyers = std::move(known->buyers);
+        subscription.by_hash = std::move(known->by_hash);
+        *known = std::move(subscription);
         return *known;
     }
-    return subscriptions_.emplace_back(std::move(s));
+    return subscriptions_.emplace_back(std::move(subscription));
 }
 
 base::result<void> project::attach_media(std::string_view code, std::string_view media)
 {
-    auto* const s = find_mutable_subscription(code);
-    if (s == nullptr)
+    auto* const subscription = find_mutable_subscription(code);
+    if (subscription == nullptr)
         return unknown_subscription_error(code);
     if (find_media(media) == nullptr)
         return base::fail(ppv_errc::unknown_media, std::string(media));
-    if (std::ranges::find(s->media, media) == s->media.end())
-        s->media.emplace_back(media);
+    if (std::ranges::find(subscription->media, media) == subscription->media.end())
+        subscription->media.emplace_back(media);
     return {};
 }
 
 base::result<void> project::detach_media(std::string_view code, std::string_view media)
 {
-    auto* const s = find_mutable_subscription(code);
-    if (s == nullptr)
+    auto* const subscription = find_mutable_subscription(code);
+    if (subscription == nullptr)
         return unknown_subscription_error(code);
-    if (std::erase(s->media, media) == 0)
+    if (std::erase(subscription->media, media) == 0)
         return base::fail(ppv_errc::unknown_media, std::string(media));
     return {};
 }
 
 base::result<void> project::remove_subscription(std::string_view code)
 {
-    if (std::erase_if(subscriptions_, [&](const subscription& s) { return s.code == code; }) == 0)
+    if (std::erase_if(
+            subscriptions_, [&](const subscription& subscription) { return subscription.code == code; }) == 0)
         return unknown_subscription_error(code);
     return {};
 }
 
-base::result<project::added> project::add_buyer(
-    const buyer_request& r, base::time_point now, seeded_random& random, bool reuse_email, same_email rule)
+base::result<project::added> project::add_buyer(const buyer_request& request, base::time_point now,
+    seeded_random& random, bool reuse_email, same_email rule)
 {
-    auto* const s = find_mutable_subscription(r.subscription);
-    if (s == nullptr)
-        return unknown_subscription_error(r.subscription);
-    if (std::ranges::find(s->media, r.media) == s->media.end())
-        return base::fail(ppv_errc::unknown_media, r.media);
-    std::optional<base::time_point> end = s->expires_at;
-    if (s->period_days)
-        end = now + std::chrono::days(*s->period_days);
-    if (r.access_expire) {
-        const auto asked = parse_moscow_time(*r.access_expire, "23:59:59");
+    auto* const subscription = find_mutable_subscription(request.subscription);
+    if (subscription == nullptr)
+        return unknown_subscription_error(request.subscription);
+    if (std::ranges::find(subscription->media, request.media) == subscription->media.end())
+        return base::fail(ppv_errc::unknown_media, request.media);
+    std::optional<base::time_point> end = subscription->expires_at;
+    if (subscription->period_days)
+        end = now + std::chrono::days(*subscription->period_days);
+    if (request.access_expire) {
+        const auto asked = parse_moscow_time(*request.access_expire, "23:59:59");
         if (!asked)
             return base::fail(ppv_errc::bad_value, "access_expire");
         end = *asked;
     }
 
-    auto hash = r.hash;
+    auto hash = request.hash;
     if (hash.empty() && reuse_email) {
-        const auto same =
-            std::ranges::find_if(s->buyers, [&](const buyer& b) { return b.live && b.email == r.email; });
-        if (same != s->buyers.end())
+        const auto same = std::ranges::find_if(subscription->buyers,
+            [&](const buyer& buyer) { return buyer.live && buyer.email == request.email; });
+        if (same != subscription->buyers.end())
             hash = same->hash;
     }
-    if (!r.hash.empty() && rule != same_email::second && find_live_buyer(*s, r.hash) == nullptr) {
-        const auto old =
-            std::ranges::find_if(s->buyers, [&](const buyer& b) { return b.live && b.email == r.email; });
-        if (old != s->buyers.end() && rule == same_email::kept)
+    if (!request.hash.empty() && rule != same_email::second &&
+        find_live_buyer(*subscription, request.hash) == nullptr)
+    {
+        const auto old = std::ranges::find_if(subscription->buyers,
+            [&](const buyer& buyer) { return buyer.live && buyer.email == request.email; });
+        if (old != subscription->buyers.end() && rule == same_email::kept)
             hash = old->hash;
-        else if (old != s->buyers.end()) {
-            s->by_hash.erase(old->hash);
-            old->hash = r.hash;
-            s->by_hash[r.hash] = static_cast<std::size_t>(old - s->buyers.begin());
+        else if (old != subscription->buyers.end()) {
+            subscription->by_hash.erase(old->hash);
+            old->hash = request.hash;
+            subscription->by_hash[request.hash] =
+                static_cast<std::size_t>(old - subscription->buyers.begin());
         }
     }
     if (hash.empty()) {
         do
             hash = random.next_digits(9);
-        while (s->by_hash.contains(hash));
+        while (subscription->by_hash.contains(hash));
     }
 
     added out;
-    const auto [at, is_unknown] = s->by_hash.emplace(hash, s->buyers.size());
+    const auto [at, is_unknown] = subscription->by_hash.emplace(hash, subscription->buyers.size());
     if (is_unknown) {
-        buyer b;
-        b.hash = hash;
-        s->buyers.push_back(std::move(b));
+        buyer buyer;
+        buyer.hash = hash;
+        subscription->buyers.push_back(std::move(buyer));
     }
-    auto& b = s->buyers[at->second];
-    out.is_new = is_unknown || !b.live;
+    auto& buyer = subscription->buyers[at->second];
+    out.is_new = is_unknown || !buyer.live;
     if (out.is_new) {
-        b.live = true;
-        b.bought_at = now;
-        b.starts_at = s->starts_at;
-        b.expires_at = end;
-        b.recovery = s->activation;
-        b.devices.clear();
-        b.media = r.media;
-        ++b.created;
+        buyer.live = true;
+        buyer.bought_at = now;
+        buyer.starts_at = subscription->starts_at;
+        buyer.expires_at = end;
+        buyer.recovery = subscription->activation;
+        buyer.devices.clear();
+        buyer.media = request.media;
+        ++buyer.created;
     }
     else {
-        ++b.refreshed;
-        if (r.access_expire)
-            b.expires_at = end;
+        ++buyer.refreshed;
+        if (request.access_expire)
+            buyer.expires_at = end;
         // A single subscription sells one video per hash; a request with another video moves the buyer to
         // that video.
-        if (s->kind == subscription_kind::single)
-            b.media = r.media;
+        if (subscription->kind == subscription_kind::single)
+            buyer.media = request.media;
     }
-    b.email = r.email;
-    if (!r.name.empty())
-        b.name = r.name;
-    if (r.activation)
-        b.recovery = *r.activation;
-    b.emails_sent += r.notify ? 1 : 0;
-    b.updated_at = now;
-    out.buyer = &b;
+    buyer.email = request.email;
+    if (!request.name.empty())
+        buyer.name = request.name;
+    if (request.activation)
+        buyer.recovery = *request.activation;
+    buyer.emails_sent += request.notify ? 1 : 0;
+    buyer.updated_at = now;
+    out.buyer = &buyer;
     return out;
 }
 
-base::result<const buyer*> project::update_buyer(const buyer_request& r, base::time_point now)
+base::result<const buyer*> project::update_buyer(const buyer_request& request, base::time_point now)
 {
-    auto* const s = find_mutable_subscription(r.subscription);
-    if (s == nullptr)
-        return unknown_subscription_error(r.subscription);
-    auto* const b = find_live_buyer(*s, r.hash);
-    if (b == nullptr)
+    auto* const subscription = find_mutable_subscription(request.subscription);
+    if (subscription == nullptr)
+        return unknown_subscription_error(request.subscription);
+    auto* const updated = find_live_buyer(*subscription, request.hash);
+    if (updated == nullptr)
         return base::fail(ppv_errc::unknown_buyer, "");
-    if (r.access_expire) {
-        const auto asked = parse_moscow_time(*r.access_expire, "23:59:59");
+    if (request.access_expire) {
+        const auto asked = parse_moscow_time(*request.access_expire, "23:59:59");
         if (!asked)
             return base::fail(ppv_errc::bad_value, "access_expire");
-        b->expires_at = *asked;
+        updated->expires_at = *asked;
     }
-    if (r.activation)
-        b->recovery = *r.activation;
-    if (!r.email.empty())
-        b->email = r.email;
-    if (!r.name.empty())
-        b->name = r.name;
-    ++b->updated;
-    b->emails_sent += r.notify ? 1 : 0;
-    b->updated_at = now;
-    return static_cast<const buyer*>(b);
+    if (request.activation)
+        updated->recovery = *request.activation;
+    if (!request.email.empty())
+        updated->email = request.email;
+    if (!request.name.empty())
+        updated->name = request.name;
+    ++updated->updated;
+    updated->emails_sent += request.notify ? 1 : 0;
+    updated->updated_at = now;
+    return static_cast<const buyer*>(updated);
 }
 
 base::result<void> project::delete_buyer(std::string_view code, std::string_view hash, base::time_point now)
 {
-    auto* const s = find_mutable_subscription(code);
-    if (s == nullptr)
+    auto* const subscription = find_mutable_subscription(code);
+    if (subscription == nullptr)
         return unknown_subscription_error(code);
-    auto* const b = find_live_buyer(*s, hash);
-    if (b == nullptr)
+    auto* const buyer = find_live_buyer(*subscription, hash);
+    if (buyer == nullptr)
         return base::fail(ppv_errc::unknown_buyer, "");
-    b->live = false;
-    ++b->deleted;
-    b->updated_at = now;
+    buyer->live = false;
+    ++buyer->deleted;
+    buyer->updated_at = now;
     return {};
 }
 
@@ -287,30 +291,31 @@ playback_result project::check_playback(
     if (hash.empty())
         return playback_result::no_code;
     auto best = playback_result::wrong_code;
-    for (auto& s : subscriptions_) {
-        if (std::ranges::find(s.media, media) == s.media.end())
+    for (auto& subscription : subscriptions_) {
+        if (std::ranges::find(subscription.media, media) == subscription.media.end())
             continue;
-        auto* b = find_live_buyer(s, hash);
-        if (b == nullptr && hash != code)
-            b = find_live_buyer(s, code);
-        if (b == nullptr || (s.kind == subscription_kind::single && b->media != media))
+        auto* buyer = find_live_buyer(subscription, hash);
+        if (buyer == nullptr && hash != code)
+            buyer = find_live_buyer(subscription, code);
+        if (buyer == nullptr || (subscription.kind == subscription_kind::single && buyer->media != media))
             continue;
-        if (b->expires_at && *b->expires_at <= now) {
+        if (buyer->expires_at && *buyer->expires_at <= now) {
             best = playback_result::expired;
             continue;
         }
-        if (b->starts_at && *b->starts_at > now) {
+        if (buyer->starts_at && *buyer->starts_at > now) {
             best = playback_result::not_started;
             continue;
         }
-        const bool known = device.empty() || std::ranges::find(b->devices, device) != b->devices.end();
-        if (!known && b->recovery <= 0) {
+        const bool known =
+            device.empty() || std::ranges::find(buyer->devices, device) != buyer->devices.end();
+        if (!known && buyer->recovery <= 0) {
             best = playback_result::no_activation;
             continue;
         }
         if (!known && spend) {
-            b->devices.emplace_back(device);
-            --b->recovery;
+            buyer->devices.emplace_back(device);
+            --buyer->recovery;
         }
         return playback_result::plays;
     }

@@ -26,7 +26,7 @@ enum class ppv_errc
     bad_value, // the detail names the parameter
 };
 const std::error_category& ppv_category() noexcept;
-std::error_code make_error_code(ppv_errc e) noexcept;
+std::error_code make_error_code(ppv_errc code) noexcept;
 
 struct media_item
 {
@@ -116,9 +116,9 @@ public:
     const media_item* find_media(std::string_view code) const;
     const subscription* find_subscription(std::string_view code) const;
 
-    void add_media(media_item m);               // replaces a media item with the same code
+    void add_media(media_item video);           // replaces a media item with the same code
     void remove_media(const std::string& code); // from its subscriptions, too; its buyers stay
-    subscription& add_subscription(subscription s);
+    subscription& add_subscription(subscription subscription);
     // unknown_subscription, unknown_media. Adding twice changes nothing.
     base::result<void> attach_media(std::string_view code, std::string_view media);
     base::result<void> detach_media(std::string_view code, std::string_view media);
@@ -140,10 +140,10 @@ public:
     // Idempotent by (subscription, hash): a live buyer is updated. Without a hash each call makes a buyer, unless
     // `reuse_email` is set and a buyer with this email is live. Errors: unknown_subscription, unknown_media,
     // bad_value.
-    base::result<added> add_buyer(const buyer_request& r, base::time_point now, seeded_random& random,
+    base::result<added> add_buyer(const buyer_request& request, base::time_point now, seeded_random& random,
         bool reuse_email, same_email rule = same_email::second);
     // Errors: unknown_subscription, unknown_buyer, bad_value.
-    base::result<const buyer*> update_buyer(const buyer_request& r, base::time_point now);
+    base::result<const buyer*> update_buyer(const buyer_request& request, base::time_point now);
     base::result<void> delete_buyer(std::string_view code, std::string_view hash, base::time_point now);
 
     // Whether this code may play this video. With `spend`, a new `device` costs one activation; an empty
@@ -153,7 +153,7 @@ public:
 
 private:
     subscription* find_mutable_subscription(std::string_view code);
-    buyer* find_live_buyer(subscription& s, std::string_view hash);
+    buyer* find_live_buyer(subscription& subscription, std::string_view hash);
 
     std::string key_, name_;
     std::vector<media_item> media_;

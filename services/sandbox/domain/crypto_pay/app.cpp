@@ -49,13 +49,13 @@ void crypto_pay_app::reset()
 
 app& crypto_pay_app::add_app(std::string token, std::string name)
 {
-    app a;
-    a.id = to_integer(std::string_view(token).substr(0, token.find(':'))).value_or(0);
-    a.token = std::move(token);
-    a.name = std::move(name);
+    app app;
+    app.id = to_integer(std::string_view(token).substr(0, token.find(':'))).value_or(0);
+    app.token = std::move(token);
+    app.name = std::move(name);
     for (const auto& known : asset_rates)
-        a.coins[std::string(known.code)] = 1'000 * coin;
-    return apps[a.id] = std::move(a);
+        app.coins[std::string(known.code)] = 1'000 * coin;
+    return apps[app.id] = std::move(app);
 }
 
 app* crypto_pay_app::find_app(std::string_view token)
@@ -76,71 +76,71 @@ invoice* crypto_pay_app::find_invoice(std::string_view hash)
     return at == invoices_.end() ? nullptr : &*at;
 }
 
-invoice& crypto_pay_app::create_invoice(const app& a, invoice_params params)
+invoice& crypto_pay_app::create_invoice(const app& app, invoice_params params)
 {
-    invoice i;
-    i.id = ++last_id_;
-    i.app = a.id;
-    i.hash = "IV" + base::to_hex(base::random_bytes(5));
-    i.created_at = clock_.now();
+    invoice invoice;
+    invoice.id = ++last_id_;
+    invoice.app = app.id;
+    invoice.hash = "IV" + base::to_hex(base::random_bytes(5));
+    invoice.created_at = clock_.now();
     if (params.expires_in > 0)
-        i.expires_at = i.created_at + std::chrono::seconds(params.expires_in);
-    i.params = std::move(params);
-    return invoices_.emplace_back(std::move(i));
+        invoice.expires_at = invoice.created_at + std::chrono::seconds(params.expires_in);
+    invoice.params = std::move(params);
+    return invoices_.emplace_back(std::move(invoice));
 }
 
-void crypto_pay_app::delete_invoice(const app& a, std::int64_t id)
+void crypto_pay_app::delete_invoice(const app& app, std::int64_t id)
 {
     const auto* const i = find_invoice(id);
-    if (i == nullptr || i->app != a.id || i->status != invoice_status::active)
+    if (i == nullptr || i->app != app.id || i->status != invoice_status::active)
         throw api_error(400, "INVOICE_NOT_FOUND");
     invoices_.erase(invoices_.begin() + (std::ranges::find(invoices_, id, &invoice::id) - invoices_.begin()));
 }
 
-const transfer& crypto_pay_app::create_transfer(app& from, transfer t)
+const transfer& crypto_pay_app::create_transfer(app& from, transfer transfer)
 {
     constexpr std::int64_t min_value = 100, max_value = 2'500'000; // cents
     if (!from.may_transfer)
         throw api_error(403, "METHOD_DISABLED");
     for (const auto& known : transfers_)
-        if (known.app == from.id && known.spend_id == t.spend_id)
+        if (known.app == from.id && known.spend_id == transfer.spend_id)
             throw api_error(400, "SPEND_ID_ALREADY_USED");
-    const auto worth = usd_rate_of(asset_rates, t.asset);
+    const auto worth = usd_rate_of(asset_rates, transfer.asset);
     if (!worth)
         throw api_error(400, "ASSET_INVALID");
-    const auto cents = multiply_divide(t.amount, *worth / 100, coin);
+    const auto cents = multiply_divide(transfer.amount, *worth / 100, coin);
     if (cents < min_value)
         throw api_error(400, "AMOUNT_TOO_SMALL");
     if (cents > max_value)
         throw api_error(400, "AMOUNT_TOO_BIG");
-    auto& left = from.coins[t.asset];
-    if (left < t.amount)
+    auto& left = from.coins[transfer.asset];
+    if (left < transfer.amount)
         throw api_error(400, "NOT_ENOUGH_COINS");
-    left -= t.amount;
-    t.id = ++last_id_;
-    t.app = from.id;
-    t.completed_at = clock_.now();
-    return transfers_.emplace_back(std::move(t));
+    left -= transfer.amount;
+    transfer.id = ++last_id_;
+    transfer.app = from.id;
+    transfer.completed_at = clock_.now();
+    return transfers_.emplace_back(std::move(transfer));
 }
 
-bool crypto_pay_app::pay_invoice(invoice& i, std::int64_t payer)
+bool crypto_pay_app::pay_invoice(invoice& invoice, std::int64_t payer)
 {
-    if (i.status != invoice_status::active)
+    if (invoice.status != invoice_status::active)
         return false;
-    i.status = invoice_status::paid;
-    i.paid_at = clock_.now();
-    i.payer = payer;
-    i.paid_asset = i.params.currency;
-    i.paid_amount = i.params.amount;
-    if (i.params.is_fiat) {
-        i.paid_asset = i.params.accepted.front();
-        i.paid_amount = multiply_divide(i.params.amount, *usd_rate_of(fiat_rates, i.params.currency),
-            *usd_rate_of(asset_rates, i.paid_asset));
+    invoice.status = invoice_status::paid;
+    invoice.paid_at = clock_.now();
+    invoice.payer = payer;
+    invoice.paid_asset = invoice.params.currency;
+    invoice.paid_amount = invoice.params.amount;
+    if (invoice.params.is_fiat) {
+        invoice.paid_asset = invoice.params.accepted.front();
+        invoice.paid_amount = multiply_divide(invoice.params.amount,
+            *usd_rate_of(fiat_rates, invoice.params.currency), *usd_rate_of(asset_rates, invoice.paid_asset));
     }
-    i.fee = i.paid_amount * 3 / 100;
-    apps.at(i.app).coins[i.paid_asset] += i.paid_amount - i.fee;
+    invoice.fee = invoice.paid_amount * 3 / 100;
+    apps.at(invoice.app).coins[invoice.paid_asset] += invoice.paid_amount - invoice.fee;
     if (on_paid)
-        on_paid(i);
+        on_paid(invoice);
     return true;
 }
 

@@ -24,7 +24,7 @@ namespace coursegate::sandbox::crypto_pay {
 class api_error : public std::runtime_error
 {
 public:
-    api_error(int c, const std::string& name) : std::runtime_error(name), code(c) {}
+    api_error(int error_code, const std::string& name) : std::runtime_error(name), code(error_code) {}
     int code; // also the HTTP status
 };
 
@@ -98,12 +98,12 @@ public:
     invoice* find_invoice(std::int64_t id);
     invoice* find_invoice(std::string_view hash);
 
-    invoice& create_invoice(const app& a, invoice_params params);
-    void delete_invoice(const app& a, std::int64_t id);
-    const transfer& create_transfer(app& from, transfer t); // assigns the id and the time
+    invoice& create_invoice(const app& app, invoice_params params);
+    void delete_invoice(const app& app, std::int64_t id);
+    const transfer& create_transfer(app& from, transfer transfer); // assigns the id and the time
 
     // False: the invoice is already paid or expired, and nothing changes.
-    bool pay_invoice(invoice& i, std::int64_t payer);
+    bool pay_invoice(invoice& invoice, std::int64_t payer);
     void expire_overdue_invoices();
 
     std::function<void(const invoice&)> on_paid;

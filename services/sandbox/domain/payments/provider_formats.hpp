@@ -57,15 +57,15 @@ inline std::string format_trimmed_decimal(std::int64_t parts, int digits)
 }
 
 // a × b / c without overflow, rounded down.
-constexpr std::int64_t multiply_divide(std::int64_t a, std::int64_t b, std::int64_t c)
+constexpr std::int64_t multiply_divide(std::int64_t value, std::int64_t multiplier, std::int64_t divisor)
 {
-    return a / c * b + a % c * b / c;
+    return value / divisor * multiplier + value % divisor * multiplier / divisor;
 }
 
 // "2026-01-02T03:04:05.678Z"
-inline std::string to_iso8601_millis(base::time_point t)
+inline std::string to_iso8601_millis(base::time_point time)
 {
-    return base::to_iso8601(t).substr(0, 23) + "Z";
+    return base::to_iso8601(time).substr(0, 23) + "Z";
 }
 
 } // namespace coursegate::sandbox

@@ -32,27 +32,27 @@ std::string path_pattern(std::string_view path)
     return out;
 }
 
-bool call_log::try_begin_call(target t, base::time_point now, int per_second)
+bool call_log::try_begin_call(target service, base::time_point now, int per_second)
 {
-    auto& m = meters_[static_cast<std::size_t>(t)];
-    while (!m.last_second.empty() && m.last_second.front() + std::chrono::seconds(1) <= now)
-        m.last_second.pop_front();
-    m.last_second.push_back(now);
-    const auto in_window = static_cast<int>(m.last_second.size());
-    m.load.peak_per_second = std::max(m.load.peak_per_second, in_window);
-    ++m.load.in_flight;
-    m.load.peak_in_flight = std::max(m.load.peak_in_flight, m.load.in_flight);
+    auto& meter = meters_[static_cast<std::size_t>(service)];
+    while (!meter.last_second.empty() && meter.last_second.front() + std::chrono::seconds(1) <= now)
+        meter.last_second.pop_front();
+    meter.last_second.push_back(now);
+    const auto in_window = static_cast<int>(meter.last_second.size());
+    meter.load.peak_per_second = std::max(meter.load.peak_per_second, in_window);
+    ++meter.load.in_flight;
+    meter.load.peak_in_flight = std::max(meter.load.peak_in_flight, meter.load.in_flight);
     return per_second <= 0 || in_window <= per_second;
 }
 
-void call_log::record_finished_call(call c)
+void call_log::record_finished_call(call finished)
 {
-    auto& m = meters_[static_cast<std::size_t>(c.target)];
+    auto& m = meters_[static_cast<std::size_t>(finished.target)];
     m.load.in_flight = std::max(0, m.load.in_flight - 1);
-    auto& t = counts_[{c.target, c.path, c.status, c.fault}];
+    auto& t = counts_[{finished.target, finished.path, finished.status, finished.fault}];
     ++t.calls;
-    t.failed += c.failed ? 1 : 0;
-    recent_.push_front(std::move(c));
+    t.failed += finished.failed ? 1 : 0;
+    recent_.push_front(std::move(finished));
     if (recent_.size() > max_recent_calls)
         recent_.pop_back();
 }
@@ -61,18 +61,18 @@ void call_log::clear()
 {
     counts_.clear();
     recent_.clear();
-    for (auto& m : meters_) {
-        m.last_second.clear();
-        m.load.peak_in_flight = m.load.in_flight;
-        m.load.peak_per_second = 0;
+    for (auto& meter : meters_) {
+        meter.last_second.clear();
+        meter.load.peak_in_flight = meter.load.in_flight;
+        meter.load.peak_per_second = 0;
     }
 }
 
-std::int64_t call_log::total_calls(target t) const
+std::int64_t call_log::total_calls(target service) const
 {
     std::int64_t out = 0;
     for (const auto& [k, v] : counts_)
-        if (k.target == t)
+        if (k.target == service)
             out += v.calls;
     return out;
 }

@@ -35,8 +35,8 @@ class call_log
 {
 public:
     // A call arrives. False: over `per_second` calls within the last second (0: no limit).
-    bool try_begin_call(target t, base::time_point now, int per_second);
-    void record_finished_call(call c);
+    bool try_begin_call(target service, base::time_point now, int per_second);
+    void record_finished_call(call finished);
     void clear();
 
     struct key
@@ -53,7 +53,7 @@ public:
         std::int64_t failed = 0; // Boomstream: with Status Failed
     };
     const std::map<key, call_count>& counts() const { return counts_; }
-    std::int64_t total_calls(target t) const;
+    std::int64_t total_calls(target service) const;
     const std::deque<call>& recent() const { return recent_; } // newest first
 
     struct load
@@ -62,7 +62,7 @@ public:
         int peak_in_flight = 0;
         int peak_per_second = 0; // in any window of one second
     };
-    const load& load_of(target t) const { return meters_[static_cast<std::size_t>(t)].load; }
+    const load& load_of(target service) const { return meters_[static_cast<std::size_t>(service)].load; }
 
 private:
     struct meter

@@ -46,8 +46,8 @@ BOOST_DESCRIBE_ENUM(fault_kind, latency, status_401, status_403, status_404, sta
     empty_body, webhook_doubled, webhook_delayed, webhook_lost, webhook_forged, webhook_truncated,
     webhook_reordered)
 
-bool is_webhook_fault(fault_kind k);
-bool applies_before_fault(fault_kind k); // does the call take effect before this fault shows?
+bool is_webhook_fault(fault_kind kind);
+bool applies_before_fault(fault_kind kind); // does the call take effect before this fault shows?
 
 struct fault_rule
 {
@@ -70,7 +70,7 @@ class fault_plan
 public:
     explicit fault_plan(std::uint64_t seed = 1) : random_(seed) {}
 
-    int add(fault_rule r);           // assigns and returns an id
+    int add(fault_rule rule);        // assigns and returns an id
     std::vector<fault_rule> clear(); // returns all rules with their hits, including used-up rules
     bool remove(int id);
     void reseed(std::uint64_t seed) { random_ = seeded_random(seed); }
@@ -81,12 +81,12 @@ public:
         int latency_ms = 0;              // the sum of all latency rules that hit
         std::optional<fault_rule> fault; // the first other rule that hit
     };
-    decision pick_fault(target t, std::string_view path, std::string_view body = {});
+    decision pick_fault(target service, std::string_view path, std::string_view body = {});
     // The fault for a webhook. `event` ("payment.succeeded" and so on) is matched against the rules' path.
-    std::optional<fault_rule> pick_webhook_fault(target t, std::string_view event);
+    std::optional<fault_rule> pick_webhook_fault(target service, std::string_view event);
 
 private:
-    decision draw_fault(target t, std::string_view path, std::string_view body, bool is_webhook);
+    decision draw_fault(target service, std::string_view path, std::string_view body, bool is_webhook);
 
     std::vector<fault_rule> rules_;
     std::vector<fault_rule> used_up_;

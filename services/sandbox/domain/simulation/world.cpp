@@ -55,9 +55,9 @@ const std::error_category& world_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(world_errc e) noexcept
+std::error_code make_error_code(world_errc code) noexcept
 {
-    return {static_cast<int>(e), world_category()};
+    return {static_cast<int>(code), world_category()};
 }
 
 world::world(const base::clock& clock, sample data, sandbox::school content)
@@ -110,9 +110,9 @@ void world::reset()
     applications_["sandbox-client"] = {"sandbox-client", "sandbox-secret", classrooms_.front()->course.owner};
 }
 
-classroom& world::add_classroom(course c, const std::string& project_key)
+classroom& world::add_classroom(course outline, const std::string& project_key)
 {
-    auto& entry = *classrooms_.emplace_back(std::make_unique<classroom>(std::move(c)));
+    auto& entry = *classrooms_.emplace_back(std::make_unique<classroom>(std::move(outline)));
     entry.project_key = project_key;
     if (find_project(project_key) == nullptr)
         add_project(
@@ -127,29 +127,32 @@ classroom* world::find_course(std::int64_t id) const
     return at == classrooms_.end() ? nullptr : at->get();
 }
 
-base::result<classroom*> world::add_course(const course_request& r)
+base::result<classroom*> world::add_course(const course_request& request)
 {
-    if (find_course(r.id) != nullptr)
-        return base::fail(world_errc::taken, "course " + std::to_string(r.id));
-    if (applications_.contains(r.client_id))
-        return base::fail(world_errc::taken, "client_id " + r.client_id);
+    if (find_course(request.id) != nullptr)
+        return base::fail(world_errc::taken, "course " + std::to_string(request.id));
+    if (applications_.contains(request.client_id))
+        return base::fail(world_errc::taken, "client_id " + request.client_id);
     const auto ordinal = static_cast<std::int64_t>(classrooms_.size());
     const auto& original = classrooms_.front()->course;
-    const auto source = std::ranges::find(classrooms_, r.copy_of, [](const auto& c) { return c->course.id; });
+    const auto source =
+        std::ranges::find(classrooms_, request.copy_of, [](const auto& c) { return c->course.id; });
     if (source != classrooms_.end()) {
-        auto cohort = (*source)->course.clone(r.id, (classrooms_.end() - source) * 10'000'000,
-            original.learners_group + ordinal, r.same_lessons);
-        if (!r.title.empty())
-            cohort.title = r.title;
+        auto cohort = (*source)->course.clone(request.id, (classrooms_.end() - source) * 10'000'000,
+            original.learners_group + ordinal, request.same_lessons);
+        if (!request.title.empty())
+            cohort.title = request.title;
         return &add_classroom(std::move(cohort), (*source)->project_key);
     }
-    auto copy = original.clone(r.id, ordinal * 10'000'000, original.learners_group + ordinal, r.same_lessons);
-    if (!r.title.empty())
-        copy.title = r.title;
+    auto copy = original.clone(
+        request.id, ordinal * 10'000'000, original.learners_group + ordinal, request.same_lessons);
+    if (!request.title.empty())
+        copy.title = request.title;
     copy.owner = original.owner + ordinal * 10; // each course has its own author
     add_person(copy.owner, "Автор", "Песочницы", "author" + std::to_string(ordinal) + "@example.org");
-    applications_[r.client_id] = {r.client_id, r.client_secret, copy.owner};
-    return &add_classroom(std::move(copy), r.project_key.empty() ? std::string(sample_key) : r.project_key);
+    applications_[request.client_id] = {request.client_id, request.client_secret, copy.owner};
+    return &add_classroom(
+        std::move(copy), request.project_key.empty() ? std::string(sample_key) : request.project_key);
 }
 
 const person* world::find_person(std::int64_t id) const
@@ -172,52 +175,54 @@ const person& world::add_person(
     return *slot;
 }
 
-const enrollment& world::add_student(classroom& c, const student_request& r)
+const enrollment& world::add_student(classroom& classroom, const student_request& request)
 {
-    const auto id = r.user ? *r.user : next_student_;
+    const auto id = request.user ? *request.user : next_student_;
     next_student_ = std::max(next_student_, id + 1);
     const auto* who = find_person(id);
     if (who == nullptr) {
-        const auto n = static_cast<std::size_t>(id);
+        const auto name_index = static_cast<std::size_t>(id);
         who = &add_person(id,
-            r.first_name.empty() ? school.first_names[n % school.first_names.size()] : r.first_name,
-            r.last_name.empty() ? school.last_names[n % school.last_names.size()] : r.last_name,
-            r.email.empty() ? "student." + std::to_string(id) + "@example.org" : r.email);
+            request.first_name.empty() ? school.first_names[name_index % school.first_names.size()]
+                                       : request.first_name,
+            request.last_name.empty() ? school.last_names[name_index % school.last_names.size()]
+                                      : request.last_name,
+            request.email.empty() ? "student." + std::to_string(id) + "@example.org" : request.email);
     }
-    gradebook::enrol_options o;
-    o.is_teacher = r.is_teacher;
-    o.klass = r.klass;
-    o.joined_at = r.joined_at.value_or(now());
-    o.viewed_at = r.viewed ? std::optional(now()) : r.viewed_at;
-    o.passed_lessons = r.passed_lessons;
-    return c.grades.enrol(*who, o);
+    gradebook::enrol_options options;
+    options.is_teacher = request.is_teacher;
+    options.klass = request.klass;
+    options.joined_at = request.joined_at.value_or(now());
+    options.viewed_at = request.viewed ? std::optional(now()) : request.viewed_at;
+    options.passed_lessons = request.passed_lessons;
+    return classroom.grades.enrol(*who, options);
 }
 
 base::result<gradebook::pass_result> world::pass_lesson(
-    classroom& c, std::int64_t user, std::int64_t lesson, int tries)
+    classroom& classroom, std::int64_t user, std::int64_t lesson, int tries)
 {
     const auto at = now();
     const auto staleness = std::chrono::milliseconds(settings.staleness_ms);
-    auto out = c.grades.pass_lesson(user, lesson, at, staleness, tries);
+    auto out = classroom.grades.pass_lesson(user, lesson, at, staleness, tries);
     if (!out.has_value())
         return out; // rejected, so the other courses don't change either
     for (const auto& other : classrooms_)
-        if (other.get() != &c && other->course.find_lesson(lesson) != nullptr &&
+        if (other.get() != &classroom && other->course.find_lesson(lesson) != nullptr &&
             other->grades.find_enrollment(user) != nullptr)
             static_cast<void>(other->grades.pass_lesson(user, lesson, at, staleness, tries));
     return out;
 }
 
 base::result<gradebook::pass_result> world::pass_step(
-    classroom& c, std::int64_t user, std::int64_t step, int tries)
+    classroom& classroom, std::int64_t user, std::int64_t step, int tries)
 {
     const auto at = now();
     const auto staleness = std::chrono::milliseconds(settings.staleness_ms);
-    auto out = c.grades.pass_step(user, step, at, staleness, tries);
+    auto out = classroom.grades.pass_step(user, step, at, staleness, tries);
     if (!out.has_value())
         return out;
     for (const auto& other : classrooms_)
-        if (other.get() != &c && other->course.find_step(step).step != nullptr &&
+        if (other.get() != &classroom && other->course.find_step(step).step != nullptr &&
             other->grades.find_enrollment(user) != nullptr)
             static_cast<void>(other->grades.pass_step(user, step, at, staleness, tries));
     return out;
@@ -238,17 +243,17 @@ std::string world::issue_token(std::int64_t account)
     return text;
 }
 
-std::string world::issue_refresh_token(const application& a, std::int64_t account)
+std::string world::issue_refresh_token(const application& client, std::int64_t account)
 {
     auto text = base::to_hex(base::random_bytes(15));
-    refresh_tokens_[text] = {a.client_id, account};
+    refresh_tokens_[text] = {client.client_id, account};
     return text;
 }
 
-std::optional<std::int64_t> world::redeem_refresh_token(const std::string& text, const application& a)
+std::optional<std::int64_t> world::redeem_refresh_token(const std::string& text, const application& client)
 {
     const auto found = refresh_tokens_.find(text);
-    if (found == refresh_tokens_.end() || found->second.client_id != a.client_id)
+    if (found == refresh_tokens_.end() || found->second.client_id != client.client_id)
         return std::nullopt;
     return refresh_tokens_.extract(found).mapped().account;
 }
@@ -261,23 +266,24 @@ void world::revoke_tokens(std::int64_t account)
 }
 
 std::string world::issue_auth_code(
-    const application& a, std::int64_t account, std::string redirect_uri, std::string challenge)
+    const application& client, std::int64_t account, std::string redirect_uri, std::string challenge)
 {
     auto text = base::to_hex(base::random_bytes(15));
-    codes_[text] = {
-        a.client_id, std::move(redirect_uri), std::move(challenge), account, now() + std::chrono::minutes(1)};
+    codes_[text] = {client.client_id, std::move(redirect_uri), std::move(challenge), account,
+        now() + std::chrono::minutes(1)};
     return text;
 }
 
-std::optional<std::int64_t> world::redeem_auth_code(
-    std::string_view code, const application& a, std::string_view redirect_uri, const std::string& verifier)
+std::optional<std::int64_t> world::redeem_auth_code(std::string_view code, const application& client,
+    std::string_view redirect_uri, const std::string& verifier)
 {
     const auto at = codes_.find(std::string(code));
     if (at == codes_.end())
         return std::nullopt;
     const auto given = std::move(at->second);
     codes_.erase(at);
-    if (given.client_id != a.client_id || given.redirect_uri != redirect_uri || given.expires_at <= now())
+    if (given.client_id != client.client_id || given.redirect_uri != redirect_uri ||
+        given.expires_at <= now())
         return std::nullopt;
     if (!given.challenge.empty() && given.challenge != base::to_base64url(base::sha256(verifier)))
         return std::nullopt;
@@ -300,14 +306,14 @@ const telegram::account* world::find_telegram_account(std::int64_t id)
     if (who == nullptr)
         return nullptr;
     constexpr std::int64_t any_phone = 79'900'000'000;
-    telegram::account a;
-    a.id = id;
-    a.first_name = who->first_name;
-    a.last_name = who->last_name;
-    a.username = "student_" + std::to_string(who->id);
-    a.language = school.language;
-    a.phone = std::to_string(any_phone + who->id % 100'000'000);
-    return &messenger.add_account(std::move(a));
+    telegram::account account;
+    account.id = id;
+    account.first_name = who->first_name;
+    account.last_name = who->last_name;
+    account.username = "student_" + std::to_string(who->id);
+    account.language = school.language;
+    account.phone = std::to_string(any_phone + who->id % 100'000'000);
+    return &messenger.add_account(std::move(account));
 }
 
 project* world::find_project(std::string_view key) const
@@ -331,25 +337,26 @@ project* world::project_with_media(std::string_view code) const
     return at == projects_.end() ? nullptr : at->get();
 }
 
-int world::code_series_of(const project& p) const
+int world::code_series_of(const project& project) const
 {
-    const auto at = std::ranges::find_if(projects_, [&](const auto& known) { return known.get() == &p; });
+    const auto at =
+        std::ranges::find_if(projects_, [&](const auto& known) { return known.get() == &project; });
     return static_cast<int>(at - projects_.begin());
 }
 
-std::string world::media_code(const project& p, std::int64_t lesson) const
+std::string world::media_code(const project& project, std::int64_t lesson) const
 {
-    return make_code('V', lesson, code_series_of(p));
+    return make_code('V', lesson, code_series_of(project));
 }
 
-std::string world::lesson_subscription_code(const project& p, std::int64_t lesson) const
+std::string world::lesson_subscription_code(const project& project, std::int64_t lesson) const
 {
-    return make_code('S', lesson, code_series_of(p));
+    return make_code('S', lesson, code_series_of(project));
 }
 
-std::string world::group_subscription_code(const project& p) const
+std::string world::group_subscription_code(const project& project) const
 {
-    const auto series = code_series_of(p);
+    const auto series = code_series_of(project);
     if (series == 0)
         return "SBXGROUP";
     return (series < 10 ? "SBXGRP0" : "SBXGRP") + std::to_string(series);
@@ -358,50 +365,50 @@ std::string world::group_subscription_code(const project& p) const
 project& world::add_project(std::string key, std::string name)
 {
     projects_.push_back(std::make_unique<project>(std::move(key), std::move(name)));
-    auto& p = *projects_.back();
+    auto& project = *projects_.back();
     subscription group;
-    group.code = group_subscription_code(p);
+    group.code = group_subscription_code(project);
     group.name = school.localized("All lessons", "Все уроки", "Усі уроки");
     group.kind = subscription_kind::group;
     group.created_at = now();
-    p.add_subscription(std::move(group));
-    for (const auto& [code, title] : course_wide_subscriptions(school, code_series_of(p))) {
+    project.add_subscription(std::move(group));
+    for (const auto& [code, title] : course_wide_subscriptions(school, code_series_of(project))) {
         subscription single;
         single.code = code;
         single.name = title;
         single.created_at = now();
-        p.add_subscription(std::move(single));
+        project.add_subscription(std::move(single));
     }
-    return p;
+    return project;
 }
 
-void world::ensure_lesson_videos(const classroom& c)
+void world::ensure_lesson_videos(const classroom& classroom)
 {
-    auto* const p = find_project(c.project_key);
-    if (p == nullptr)
+    auto* const project = find_project(classroom.project_key);
+    if (project == nullptr)
         return;
-    for (const auto& s : c.course.sections()) {
-        for (const auto& l : s.lessons) {
-            media_item m;
-            m.code = media_code(*p, l.id);
-            if (p->find_media(m.code) != nullptr)
+    for (const auto& section : classroom.course.sections()) {
+        for (const auto& lesson : section.lessons) {
+            media_item video;
+            video.code = media_code(*project, lesson.id);
+            if (project->find_media(video.code) != nullptr)
                 continue;
-            m.title = l.title;
-            m.lesson = l.id;
-            m.folder = make_code('F', s.id, code_series_of(*p));
-            m.file = school.video_of(l.id);
-            m.created_at = now();
+            video.title = lesson.title;
+            video.lesson = lesson.id;
+            video.folder = make_code('F', section.id, code_series_of(*project));
+            video.file = school.video_of(lesson.id);
+            video.created_at = now();
             subscription single;
-            single.code = lesson_subscription_code(*p, l.id);
-            single.name = l.title;
-            single.media = {m.code};
+            single.code = lesson_subscription_code(*project, lesson.id);
+            single.name = lesson.title;
+            single.media = {video.code};
             single.created_at = now();
-            const auto code = m.code;
-            p->add_media(std::move(m));
-            p->add_subscription(std::move(single));
-            static_cast<void>(p->attach_media(group_subscription_code(*p), code));
-            for (const auto& [wide, title] : course_wide_subscriptions(school, code_series_of(*p)))
-                static_cast<void>(p->attach_media(wide, code));
+            const auto code = video.code;
+            project->add_media(std::move(video));
+            project->add_subscription(std::move(single));
+            static_cast<void>(project->attach_media(group_subscription_code(*project), code));
+            for (const auto& [wide, title] : course_wide_subscriptions(school, code_series_of(*project)))
+                static_cast<void>(project->attach_media(wide, code));
         }
     }
 }

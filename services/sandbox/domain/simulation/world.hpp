@@ -37,7 +37,7 @@ enum class world_errc
     unknown_project,
 };
 const std::error_category& world_category() noexcept;
-std::error_code make_error_code(world_errc e) noexcept;
+std::error_code make_error_code(world_errc code) noexcept;
 
 // The sample course's data, as text (embedded in the program).
 struct sample
@@ -55,7 +55,7 @@ struct application
 
 struct classroom
 {
-    explicit classroom(sandbox::course c) : course(std::move(c)), grades(course) {}
+    explicit classroom(sandbox::course outline) : course(std::move(outline)), grades(course) {}
 
     sandbox::course course;
     gradebook grades;
@@ -97,7 +97,7 @@ public:
         std::int64_t copy_of =
             0; // the course whose lessons, owner and project it gets; 0: the sample, with a new owner
     };
-    base::result<classroom*> add_course(const course_request& r); // taken (course or client id)
+    base::result<classroom*> add_course(const course_request& request); // taken (course or client id)
 
     const person* find_person(std::int64_t id) const;
     const person& add_person(
@@ -114,30 +114,30 @@ public:
         bool viewed = false; // opened the course at least once
         std::optional<base::time_point> joined_at, viewed_at;
     };
-    const enrollment& add_student(classroom& c, const student_request& r);
+    const enrollment& add_student(classroom& classroom, const student_request& request);
 
-    // The student passes in every course that has the step and lists the student; the result is for `c`.
+    // The student passes in every course that has the step and lists the student; the result is for `classroom`.
     base::result<gradebook::pass_result> pass_lesson(
-        classroom& c, std::int64_t user, std::int64_t lesson, int tries);
+        classroom& classroom, std::int64_t user, std::int64_t lesson, int tries);
     base::result<gradebook::pass_result> pass_step(
-        classroom& c, std::int64_t user, std::int64_t step, int tries);
+        classroom& classroom, std::int64_t user, std::int64_t step, int tries);
 
-    void put_application(const application& a) { applications_[a.client_id] = a; }
+    void put_application(const application& client) { applications_[client.client_id] = client; }
     const application* find_application(std::string_view client_id) const;
     const std::map<std::string, application, std::less<>>& applications() const { return applications_; }
     std::string issue_token(std::int64_t account); // random; good for settings.token_seconds
     // Issues an authorization code. It is valid once, for the same application and redirect URI, within a minute.
     std::string issue_auth_code(
-        const application& a, std::int64_t account, std::string redirect_uri, std::string challenge);
+        const application& client, std::int64_t account, std::string redirect_uri, std::string challenge);
     // Redeems a code; nullopt if it is not valid. The code is spent even if the application or redirect URI is wrong.
-    std::optional<std::int64_t> redeem_auth_code(std::string_view code, const application& a,
+    std::optional<std::int64_t> redeem_auth_code(std::string_view code, const application& client,
         std::string_view redirect_uri, const std::string& verifier);
     // The account behind a token; nullopt when it is unknown or expired.
     std::optional<std::int64_t> account_of_token(std::string_view token) const;
     void expire_tokens() { tokens_.clear(); }
     // A refresh token is valid once, for the same application. Redeeming it returns its account.
-    std::string issue_refresh_token(const application& a, std::int64_t account);
-    std::optional<std::int64_t> redeem_refresh_token(const std::string& text, const application& a);
+    std::string issue_refresh_token(const application& client, std::int64_t account);
+    std::optional<std::int64_t> redeem_refresh_token(const std::string& text, const application& client);
     void revoke_tokens(std::int64_t account); // access and refresh tokens
 
     id_source ids;
@@ -149,12 +149,12 @@ public:
     void rotate_project_key(project& rotated, const std::string& key);
     project* project_with_media(std::string_view code) const;
     // Makes sure every lesson of the course has a video and a single subscription in its project.
-    void ensure_lesson_videos(const classroom& c);
+    void ensure_lesson_videos(const classroom& classroom);
 
     // Codes given to a lesson of a project.
-    std::string media_code(const project& p, std::int64_t lesson) const;
-    std::string lesson_subscription_code(const project& p, std::int64_t lesson) const;
-    std::string group_subscription_code(const project& p) const;
+    std::string media_code(const project& project, std::int64_t lesson) const;
+    std::string lesson_subscription_code(const project& project, std::int64_t lesson) const;
+    std::string group_subscription_code(const project& project) const;
 
     // Telegram ----------------------------------------------------------------------------------------------
     telegram::messenger messenger;
@@ -195,8 +195,8 @@ private:
         std::int64_t account = 0;
         base::time_point expires_at{};
     };
-    int code_series_of(const project& p) const;
-    classroom& add_classroom(course c, const std::string& project_key);
+    int code_series_of(const project& project) const;
+    classroom& add_classroom(course outline, const std::string& project_key);
     project& add_project(std::string key, std::string name);
 
     const base::clock& clock_;

@@ -37,10 +37,10 @@ std::int64_t parse_integer(std::string_view text, std::string_view line)
     return *value;
 }
 
-void renumber_steps(lesson& l)
+void renumber_steps(lesson& lesson)
 {
-    for (std::size_t i = 0; i < l.steps.size(); ++i)
-        l.steps[i].position = static_cast<int>(i) + 1;
+    for (std::size_t i = 0; i < lesson.steps.size(); ++i)
+        lesson.steps[i].position = static_cast<int>(i) + 1;
 }
 
 } // namespace
@@ -51,14 +51,14 @@ const std::error_category& course_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(course_errc e) noexcept
+std::error_code make_error_code(course_errc code) noexcept
 {
-    return {static_cast<int>(e), course_category()};
+    return {static_cast<int>(code), course_category()};
 }
 
 int lesson::slots() const
 {
-    return static_cast<int>(std::ranges::count_if(steps, [](const step& s) { return s.slot >= 0; }));
+    return static_cast<int>(std::ranges::count_if(steps, [](const step& step) { return step.slot >= 0; }));
 }
 
 course course::parse(std::string_view text)
@@ -90,17 +90,17 @@ course course::parse(std::string_view text)
         }
         else if (cells[0] == "step" && !out.sections_.empty() && !out.sections_.back().lessons.empty()) {
             want(6);
-            step s;
-            s.id = parse_integer(cells[1], line);
-            s.position = static_cast<int>(parse_integer(cells[2], line));
-            s.block = cells[3];
-            s.worth = static_cast<int>(parse_integer(cells[4], line));
-            s.review = cells[5].find('r') != std::string_view::npos;
-            s.giving_finished = cells[5].find('g') != std::string_view::npos;
-            s.integer_zero = cells[5].find('i') != std::string_view::npos;
-            if (!s.is_theory())
-                s.slot = out.slots_++;
-            out.sections_.back().lessons.back().steps.push_back(std::move(s));
+            step step;
+            step.id = parse_integer(cells[1], line);
+            step.position = static_cast<int>(parse_integer(cells[2], line));
+            step.block = cells[3];
+            step.worth = static_cast<int>(parse_integer(cells[4], line));
+            step.review = cells[5].find('r') != std::string_view::npos;
+            step.giving_finished = cells[5].find('g') != std::string_view::npos;
+            step.integer_zero = cells[5].find('i') != std::string_view::npos;
+            if (!step.is_theory())
+                step.slot = out.slots_++;
+            out.sections_.back().lessons.back().steps.push_back(std::move(step));
         }
         else {
             throw std::invalid_argument("course data: " + std::string(line));
@@ -118,13 +118,13 @@ course course::clone(
     out.revision_ = 1;
     for (auto& s : out.sections_) {
         s.id += offset;
-        for (auto& l : s.lessons) {
-            l.unit += offset;
+        for (auto& lesson : s.lessons) {
+            lesson.unit += offset;
             if (same_lessons)
                 continue;
-            l.id += offset;
-            for (auto& st : l.steps)
-                st.id += offset;
+            lesson.id += offset;
+            for (auto& step : lesson.steps)
+                step.id += offset;
         }
     }
     return out;
@@ -152,33 +152,33 @@ const lesson* course::find_lesson(std::int64_t lesson_id) const
 
 course::step_location course::find_step(std::int64_t step_id) const
 {
-    for (const auto& s : sections_)
-        for (const auto& l : s.lessons)
-            for (const auto& st : l.steps)
-                if (st.id == step_id)
-                    return {&l, &st, &s};
+    for (const auto& section : sections_)
+        for (const auto& lesson : section.lessons)
+            for (const auto& step : lesson.steps)
+                if (step.id == step_id)
+                    return {&lesson, &step, &section};
     return {};
 }
 
 base::result<std::int64_t> course::insert_step(
     id_source& ids, std::int64_t lesson_id, int position, std::string block, bool in_grades)
 {
-    auto* const l = find_mutable_lesson(lesson_id);
-    if (l == nullptr)
+    auto* const lesson = find_mutable_lesson(lesson_id);
+    if (lesson == nullptr)
         return base::fail(course_errc::unknown_lesson, "lesson " + std::to_string(lesson_id));
-    if (position < 1 || position > static_cast<int>(l->steps.size()) + 1)
+    if (position < 1 || position > static_cast<int>(lesson->steps.size()) + 1)
         return base::fail(course_errc::unknown_position, "position " + std::to_string(position));
-    step s;
-    s.id = ids.next();
-    s.block = std::move(block);
-    if (!s.is_theory()) {
-        s.worth = 1;
+    step step;
+    step.id = ids.next();
+    step.block = std::move(block);
+    if (!step.is_theory()) {
+        step.worth = 1;
         if (in_grades)
-            s.slot = slots_++;
+            step.slot = slots_++;
     }
-    const auto id_given = s.id;
-    l->steps.insert(l->steps.begin() + (position - 1), std::move(s));
-    renumber_steps(*l);
+    const auto id_given = step.id;
+    lesson->steps.insert(lesson->steps.begin() + (position - 1), std::move(step));
+    renumber_steps(*lesson);
     ++revision_;
     return id_given;
 }
@@ -191,23 +191,23 @@ base::result<std::int64_t> course::add_lesson(
         return base::fail(course_errc::unknown_section, "section " + std::to_string(section_id));
     if (position < 1 || position > static_cast<int>(to->lessons.size()) + 1)
         return base::fail(course_errc::unknown_position, "position " + std::to_string(position));
-    lesson l;
-    l.id = ids.next();
-    l.unit = ids.next();
-    l.title = std::move(lesson_title);
+    lesson lesson;
+    lesson.id = ids.next();
+    lesson.unit = ids.next();
+    lesson.title = std::move(lesson_title);
     for (int i = 0; i < std::max(steps, 1); ++i) {
-        step s;
-        s.id = ids.next();
-        s.block = steps == 0 ? "text" : "choice";
+        step step;
+        step.id = ids.next();
+        step.block = steps == 0 ? "text" : "choice";
         if (steps != 0) {
-            s.worth = 1;
-            s.slot = slots_++;
+            step.worth = 1;
+            step.slot = slots_++;
         }
-        l.steps.push_back(std::move(s));
+        lesson.steps.push_back(std::move(step));
     }
-    renumber_steps(l);
-    const auto id_given = l.id;
-    to->lessons.insert(to->lessons.begin() + (position - 1), std::move(l));
+    renumber_steps(lesson);
+    const auto id_given = lesson.id;
+    to->lessons.insert(to->lessons.begin() + (position - 1), std::move(lesson));
     ++revision_;
     return id_given;
 }
@@ -220,16 +220,16 @@ base::result<void> course::move_lesson(std::int64_t lesson_id, std::int64_t sect
     if (find_mutable_lesson(lesson_id) == nullptr)
         return base::fail(course_errc::unknown_lesson, "lesson " + std::to_string(lesson_id));
     const bool is_there =
-        std::ranges::any_of(to->lessons, [&](const lesson& l) { return l.id == lesson_id; });
+        std::ranges::any_of(to->lessons, [&](const lesson& lesson) { return lesson.id == lesson_id; });
     if (position < 1 || position > static_cast<int>(to->lessons.size()) + (is_there ? 0 : 1))
         return base::fail(course_errc::unknown_position, "position " + std::to_string(position));
     for (auto& from : sections_) {
         const auto at = std::ranges::find(from.lessons, lesson_id, &lesson::id);
         if (at == from.lessons.end())
             continue;
-        lesson l = std::move(*at);
+        lesson lesson = std::move(*at);
         from.lessons.erase(at);
-        to->lessons.insert(to->lessons.begin() + (position - 1), std::move(l));
+        to->lessons.insert(to->lessons.begin() + (position - 1), std::move(lesson));
         break;
     }
     ++revision_;
@@ -270,14 +270,14 @@ base::result<void> course::schedule_section(std::int64_t section_id, const secti
 base::result<void> course::remove_step(std::int64_t step_id, bool stays_in_grades)
 {
     for (auto& s : sections_)
-        for (auto& l : s.lessons) {
-            const auto at = std::ranges::find(l.steps, step_id, &step::id);
-            if (at == l.steps.end())
+        for (auto& lesson : s.lessons) {
+            const auto at = std::ranges::find(lesson.steps, step_id, &step::id);
+            if (at == lesson.steps.end())
                 continue;
             if (stays_in_grades && at->slot >= 0)
-                leftovers_.push_back({l.id, std::move(*at)});
-            l.steps.erase(at);
-            renumber_steps(l);
+                leftovers_.push_back({lesson.id, std::move(*at)});
+            lesson.steps.erase(at);
+            renumber_steps(lesson);
             ++revision_;
             return {};
         }
@@ -290,14 +290,14 @@ base::result<void> course::remove_step(std::int64_t step_id, bool stays_in_grade
 
 base::result<void> course::remove_lesson(std::int64_t lesson_id, bool stays_in_grades)
 {
-    for (auto& s : sections_) {
-        const auto at = std::ranges::find(s.lessons, lesson_id, &lesson::id);
-        if (at == s.lessons.end())
+    for (auto& section : sections_) {
+        const auto at = std::ranges::find(section.lessons, lesson_id, &lesson::id);
+        if (at == section.lessons.end())
             continue;
-        for (auto& st : at->steps)
-            if (stays_in_grades && st.slot >= 0)
-                leftovers_.push_back({lesson_id, std::move(st)});
-        s.lessons.erase(at);
+        for (auto& step : at->steps)
+            if (stays_in_grades && step.slot >= 0)
+                leftovers_.push_back({lesson_id, std::move(step)});
+        section.lessons.erase(at);
         ++revision_;
         return {};
     }

@@ -23,7 +23,7 @@ enum class course_errc
     unknown_step,
 };
 const std::error_category& course_category() noexcept;
-std::error_code make_error_code(course_errc e) noexcept;
+std::error_code make_error_code(course_errc code) noexcept;
 
 struct step
 {

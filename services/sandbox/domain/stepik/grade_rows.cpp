@@ -10,10 +10,10 @@ namespace coursegate::sandbox {
 namespace {
 
 // "2025-12-01T10:11:12.188Z", or without a fraction where there is none: Stepik shows both.
-void append_time(std::string& out, base::time_point t)
+void append_time(std::string& out, base::time_point time)
 {
-    const auto text = base::to_iso8601(t); // six digits of fraction
-    const bool whole = (t.time_since_epoch() % std::chrono::seconds(1)).count() == 0;
+    const auto text = base::to_iso8601(time); // six digits of fraction
+    const bool whole = (time.time_since_epoch() % std::chrono::seconds(1)).count() == 0;
     out += '"';
     out.append(text, 0, whole ? 19 : 23);
     out += "Z\"";
@@ -21,9 +21,9 @@ void append_time(std::string& out, base::time_point t)
 
 } // namespace
 
-std::string grade_rows::render_step(const step_fragment& p, bool is_passed, const attempt& tries)
+std::string grade_rows::render_step(const step_fragment& fragment, bool is_passed, const attempt& tries)
 {
-    std::string out = p.key;
+    std::string out = fragment.key;
     out += is_passed ? "true" : "false";
     out += ",\"first_success\":";
     if (tries.first_success == 0)
@@ -34,16 +34,16 @@ std::string grade_rows::render_step(const step_fragment& p, bool is_passed, cons
     sandbox::append_integer(out, tries.total);
     out += ",\"score\":";
     // A reviewed step is worth nothing by itself, passed or not: is_passed true with score 0.0 is recorded.
-    sandbox::append_integer(out, is_passed && !p.review ? p.worth : 0);
-    if (is_passed || !p.integer_zero)
+    sandbox::append_integer(out, is_passed && !fragment.review ? fragment.worth : 0);
+    if (is_passed || !fragment.integer_zero)
         out += ".0";
-    if (p.review) {
+    if (fragment.review) {
         // No task that waits for its review is recorded, so "started, but not passed" is a guess (the probe's S14).
         out += is_passed || tries.is_sent_for_review ? ",\"is_review_started\":true"
                                                      : ",\"is_review_started\":false";
         out += is_passed ? ",\"is_review_taking_finished\":true" : ",\"is_review_taking_finished\":false";
-        out += p.giving_finished ? ",\"is_review_giving_finished\":true"
-                                 : ",\"is_review_giving_finished\":false";
+        out += fragment.giving_finished ? ",\"is_review_giving_finished\":true"
+                                        : ",\"is_review_giving_finished\":false";
     }
     out += '}';
     return out;
@@ -52,27 +52,27 @@ std::string grade_rows::render_step(const step_fragment& p, bool is_passed, cons
 void grade_rows::add_block(std::int64_t lesson_id, std::vector<step> steps) const
 {
     std::ranges::sort(steps, {}, &step::id);
-    block b;
-    for (const auto& st : steps) {
-        step_fragment p;
-        p.slot = st.slot;
-        p.worth = st.worth;
-        p.review = st.review;
-        p.giving_finished = st.giving_finished;
-        p.integer_zero = st.integer_zero;
-        p.key = "\"" + std::to_string(lesson_id) + "-" + std::to_string(st.position) +
-                "\":{\"step_id\":" + std::to_string(st.id) + ",\"is_passed\":";
-        p.passed = render_step(p, true, {.first_success = 1, .total = 1});
-        p.untouched = render_step(p, false, {});
-        if (!b.fragments.empty()) {
-            b.all_passed += ',';
-            b.untouched += ',';
+    block block;
+    for (const auto& step : steps) {
+        step_fragment fragment;
+        fragment.slot = step.slot;
+        fragment.worth = step.worth;
+        fragment.review = step.review;
+        fragment.giving_finished = step.giving_finished;
+        fragment.integer_zero = step.integer_zero;
+        fragment.key = "\"" + std::to_string(lesson_id) + "-" + std::to_string(step.position) +
+                       "\":{\"step_id\":" + std::to_string(step.id) + ",\"is_passed\":";
+        fragment.passed = render_step(fragment, true, {.first_success = 1, .total = 1});
+        fragment.untouched = render_step(fragment, false, {});
+        if (!block.fragments.empty()) {
+            block.all_passed += ',';
+            block.untouched += ',';
         }
-        b.all_passed += p.passed;
-        b.untouched += p.untouched;
-        b.fragments.push_back(std::move(p));
+        block.all_passed += fragment.passed;
+        block.untouched += fragment.untouched;
+        block.fragments.push_back(std::move(fragment));
     }
-    blocks_.push_back(std::move(b));
+    blocks_.push_back(std::move(block));
 }
 
 void grade_rows::rebuild_layout() const
@@ -89,19 +89,19 @@ void grade_rows::rebuild_layout() const
         for (const auto& l : s.lessons)
             if (l.slots() > 0 || leftovers.contains(l.id))
                 lessons.push_back(&l);
-        std::ranges::sort(lessons, {}, [](const lesson* l) { return l->id; });
-        for (const auto* l : lessons) {
+        std::ranges::sort(lessons, {}, [](const lesson* lesson) { return lesson->id; });
+        for (const auto* lesson : lessons) {
             std::vector<step> steps;
-            for (const auto& st : l->steps)
-                if (st.slot >= 0)
-                    steps.push_back(st);
-            auto position = static_cast<int>(l->steps.size());
-            if (auto left = leftovers.extract(l->id))
-                for (auto& st : left.mapped()) {
-                    st.position = ++position;
-                    steps.push_back(std::move(st));
+            for (const auto& step : lesson->steps)
+                if (step.slot >= 0)
+                    steps.push_back(step);
+            auto position = static_cast<int>(lesson->steps.size());
+            if (auto left = leftovers.extract(lesson->id))
+                for (auto& step : left.mapped()) {
+                    step.position = ++position;
+                    steps.push_back(std::move(step));
                 }
-            add_block(l->id, std::move(steps));
+            add_block(lesson->id, std::move(steps));
         }
     }
     for (auto& [lesson_id, steps] : leftovers)
@@ -109,61 +109,62 @@ void grade_rows::rebuild_layout() const
     laid_out_ = course_.revision();
 }
 
-void grade_rows::append_row_json(std::string& out, const enrollment& e) const
+void grade_rows::append_row_json(std::string& out, const enrollment& student) const
 {
     using sandbox::append_integer;
     rebuild_layout();
     out += "{\"id\":";
-    append_integer(out, e.row_id);
+    append_integer(out, student.row_id);
     out += ",\"course\":";
     append_integer(out, course_.id);
     out += ",\"user\":";
-    append_integer(out, e.person->id);
+    append_integer(out, student.person->id);
     out += ",\"results\":{";
-    if (e.viewed_at) {
+    if (student.viewed_at) {
         bool first = true;
-        for (const auto& b : blocks_) {
+        for (const auto& block : blocks_) {
             if (!first)
                 out += ',';
             first = false;
-            if (e.attempts.empty()) {
+            if (student.attempts.empty()) {
                 std::size_t passed_here = 0;
-                for (const auto& p : b.fragments)
-                    passed_here += e.shown.test(p.slot) ? 1 : 0;
-                if (passed_here == 0 || passed_here == b.fragments.size()) {
-                    out += passed_here == 0 ? b.untouched : b.all_passed;
+                for (const auto& p : block.fragments)
+                    passed_here += student.shown.test(p.slot) ? 1 : 0;
+                if (passed_here == 0 || passed_here == block.fragments.size()) {
+                    out += passed_here == 0 ? block.untouched : block.all_passed;
                     continue;
                 }
             }
             bool first_fragment = true;
-            for (const auto& p : b.fragments) {
+            for (const auto& fragment : block.fragments) {
                 if (!first_fragment)
                     out += ',';
                 first_fragment = false;
-                const bool is_passed = e.shown.test(p.slot);
-                const auto* const tried = e.find_attempt(p.slot);
+                const bool is_passed = student.shown.test(fragment.slot);
+                const auto* const tried = student.find_attempt(fragment.slot);
                 if (tried == nullptr)
-                    out += is_passed ? p.passed : p.untouched;
+                    out += is_passed ? fragment.passed : fragment.untouched;
                 else if (is_passed || tried->is_sent_for_review)
-                    out += render_step(p, is_passed, *tried);
+                    out += render_step(fragment, is_passed, *tried);
                 else // not shown as passed yet: the successful try is not counted either
-                    out += render_step(p, false,
+                    out += render_step(fragment, false,
                         {.total = tried->first_success != 0 ? tried->first_success - 1 : tried->total});
             }
         }
     }
     out += "},\"score\":";
-    append_integer(out, e.score);
+    append_integer(out, student.score);
     out += ".0,\"rank\":null,\"rank_max\":null,\"rank_position\":null,\"users_count\":null,\"is_teacher\":";
-    out += e.is_teacher ? "true" : "false";
+    out += student.is_teacher ? "true" : "false";
     out += ",\"date_joined\":";
-    append_time(out, e.joined_at);
+    append_time(out, student.joined_at);
     out += ",\"last_viewed\":";
-    if (!e.viewed_at)
+    if (!student.viewed_at)
         out += "null";
     else // one student in five has whole seconds, as some recorded rows do
-        append_time(out,
-            e.person->id % 5 == 0 ? std::chrono::floor<std::chrono::seconds>(*e.viewed_at) : *e.viewed_at);
+        append_time(out, student.person->id % 5 == 0
+                             ? std::chrono::floor<std::chrono::seconds>(*student.viewed_at)
+                             : *student.viewed_at);
     out += ",\"certificate_issue_date\":null,\"certificate_issue_regular_date\":null,"
            "\"certificate_issue_distinction_date\":null,\"certificate_update_date\":null,\"certificate_url\":"
            "null}";

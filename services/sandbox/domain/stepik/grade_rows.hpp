@@ -8,13 +8,13 @@
 
 namespace coursegate::sandbox {
 
-// Not thread safe. `c` must outlive it.
+// Not thread safe. `outline` must outlive it.
 class grade_rows
 {
 public:
-    explicit grade_rows(const course& c) : course_(c) {}
+    explicit grade_rows(const course& outline) : course_(outline) {}
 
-    void append_row_json(std::string& out, const enrollment& e) const; // as JSON
+    void append_row_json(std::string& out, const enrollment& student) const; // as JSON
 
 private:
     struct step_fragment // one step, ready to print
@@ -32,7 +32,7 @@ private:
     };
     void rebuild_layout() const; // rebuilds blocks_ when the course changed
     void add_block(std::int64_t lesson_id, std::vector<step> steps) const;
-    static std::string render_step(const step_fragment& p, bool is_passed, const attempt& tries);
+    static std::string render_step(const step_fragment& fragment, bool is_passed, const attempt& tries);
 
     const course& course_;
     mutable std::vector<block> blocks_; // in the order of the recorded row: section, lesson id, step id

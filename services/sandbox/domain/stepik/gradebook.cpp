@@ -49,23 +49,23 @@ base::error cannot_submit_error(const step& task)
     return base::fail(grade_errc::cannot_submit, "step " + std::to_string(task.id));
 }
 
-bool is_sent_for_review(const enrollment& e, const step& task)
+bool is_sent_for_review(const enrollment& student, const step& task)
 {
-    const auto* const tried = e.find_attempt(task.slot);
+    const auto* const tried = student.find_attempt(task.slot);
     return tried != nullptr && tried->is_sent_for_review;
 }
 
-base::time_point whole_milliseconds(base::time_point t)
+base::time_point whole_milliseconds(base::time_point time)
 {
-    return std::chrono::floor<std::chrono::milliseconds>(t);
+    return std::chrono::floor<std::chrono::milliseconds>(time);
 }
 
 base::time_point parse_time(std::string_view text)
 {
-    const auto t = base::parse_iso8601(text);
-    if (!t)
+    const auto time = base::parse_iso8601(text);
+    if (!time)
         throw std::invalid_argument("recorded row: a time is expected: " + std::string(text));
-    return *t;
+    return *time;
 }
 
 } // namespace
@@ -76,66 +76,67 @@ const std::error_category& grade_category() noexcept
     return instance;
 }
 
-std::error_code make_error_code(grade_errc e) noexcept
+std::error_code make_error_code(grade_errc code) noexcept
 {
-    return {static_cast<int>(e), grade_category()};
+    return {static_cast<int>(code), grade_category()};
 }
 
-enrollment& gradebook::enrol(const person& p, const enrol_options& o)
+enrollment& gradebook::enrol(const person& person, const enrol_options& options)
 {
-    if (const auto at = by_user_.find(p.id); at != by_user_.end()) {
+    if (const auto at = by_user_.find(person.id); at != by_user_.end()) {
         row_change back;
         back.enrolled = true;
-        static_cast<void>(update_enrollment(p.id, back, o.joined_at));
+        static_cast<void>(update_enrollment(person.id, back, options.joined_at));
         return enrollments_[at->second];
     }
     const auto row = enrollments_.size();
-    enrollment e;
-    e.row_id = first_row_id + static_cast<std::int64_t>(row);
-    e.member_id = first_member_id + static_cast<std::int64_t>(row);
-    e.person = &p;
-    e.klass = o.klass;
-    e.is_teacher = o.is_teacher;
-    e.joined_at = whole_milliseconds(o.joined_at);
-    if (o.viewed_at)
-        e.viewed_at = whole_milliseconds(*o.viewed_at);
-    enrollments_.push_back(std::move(e));
-    by_user_.emplace(p.id, row);
+    enrollment student;
+    student.row_id = first_row_id + static_cast<std::int64_t>(row);
+    student.member_id = first_member_id + static_cast<std::int64_t>(row);
+    student.person = &person;
+    student.klass = options.klass;
+    student.is_teacher = options.is_teacher;
+    student.joined_at = whole_milliseconds(options.joined_at);
+    if (options.viewed_at)
+        student.viewed_at = whole_milliseconds(*options.viewed_at);
+    enrollments_.push_back(std::move(student));
+    by_user_.emplace(person.id, row);
     ++changes_;
 
     int lessons = 0;
     for (const auto& s : course_.sections()) {
-        for (const auto& l : s.lessons) {
-            if (l.slots() == 0 || lessons >= o.passed_lessons)
+        for (const auto& lesson : s.lessons) {
+            if (lesson.slots() == 0 || lessons >= options.passed_lessons)
                 continue;
             ++lessons;
-            for (const auto& st : l.steps) {
-                if (st.slot < 0)
+            for (const auto& step : lesson.steps) {
+                if (step.slot < 0)
                     continue;
-                enrollments_[row].passed.set(st.slot);
-                submissions_.push_back({p.id, st.id, o.joined_at});
-                reveal_pass(row, st.slot, st.review ? 0 : st.worth);
+                enrollments_[row].passed.set(step.slot);
+                submissions_.push_back({person.id, step.id, options.joined_at});
+                reveal_pass(row, step.slot, step.review ? 0 : step.worth);
             }
         }
     }
     if (lessons > 0 && !enrollments_[row].viewed_at)
-        enrollments_[row].viewed_at = whole_milliseconds(o.joined_at);
+        enrollments_[row].viewed_at = whole_milliseconds(options.joined_at);
     return enrollments_[row];
 }
 
-base::result<void> gradebook::update_enrollment(std::int64_t user, const row_change& c, base::time_point now)
+base::result<void> gradebook::update_enrollment(
+    std::int64_t user, const row_change& change, base::time_point now)
 {
     const auto at = by_user_.find(user);
     if (at == by_user_.end())
         return unknown_student_error(user);
-    auto& e = enrollments_[at->second];
-    if (c.enrolled && *c.enrolled == e.has_left) {
-        e.has_left = !*c.enrolled;
-        if (*c.enrolled)
-            e.joined_at = whole_milliseconds(now);
+    auto& student = enrollments_[at->second];
+    if (change.enrolled && *change.enrolled == student.has_left) {
+        student.has_left = !*change.enrolled;
+        if (*change.enrolled)
+            student.joined_at = whole_milliseconds(now);
     }
-    e.is_teacher = c.is_teacher.value_or(e.is_teacher);
-    e.on_pages = c.on_pages.value_or(e.on_pages);
+    student.is_teacher = change.is_teacher.value_or(student.is_teacher);
+    student.on_pages = change.on_pages.value_or(student.on_pages);
     ++changes_;
     return {};
 }
@@ -145,7 +146,7 @@ std::size_t gradebook::enrolled_count() const
     return static_cast<std::size_t>(std::ranges::count(enrollments_, false, &enrollment::has_left));
 }
 
-void gradebook::enrol_from_recorded_row(const person& p, std::string_view text)
+void gradebook::enrol_from_recorded_row(const person& person, std::string_view text)
 {
     std::optional<std::size_t> row;
     for (const auto line : split(text, '\n')) {
@@ -159,29 +160,29 @@ void gradebook::enrol_from_recorded_row(const person& p, std::string_view text)
             return *value;
         };
         if (cells[0] == "row" && cells.size() == 8) {
-            enrol_options o;
-            o.is_teacher = true;
-            o.joined_at = parse_time(cells[4]);
-            o.viewed_at = parse_time(cells[5]);
-            auto& e = enrol(p, o);
+            enrol_options options;
+            options.is_teacher = true;
+            options.joined_at = parse_time(cells[4]);
+            options.viewed_at = parse_time(cells[5]);
+            auto& e = enrol(person, options);
             e.row_id = number(1);
             e.member_id = number(3);
-            row = by_user_.at(p.id);
+            row = by_user_.at(person.id);
             continue;
         }
         const auto location = course_.find_step(number(1));
         if (!row || location.step == nullptr)
             throw std::invalid_argument("recorded row: " + std::string(line));
-        auto& e = enrollments_[*row];
+        auto& student = enrollments_[*row];
         if (cells[0] == "passed") {
             if (cells.size() == 4)
-                attempt_of(e, location.step->slot) = {
+                attempt_of(student, location.step->slot) = {
                     location.step->slot, static_cast<int>(number(2)), static_cast<int>(number(3))};
-            e.passed.set(location.step->slot);
+            student.passed.set(location.step->slot);
             reveal_pass(*row, location.step->slot, location.step->review ? 0 : location.step->worth);
         }
         else if (cells[0] == "tried") {
-            attempt_of(e, location.step->slot).total = static_cast<int>(number(2));
+            attempt_of(student, location.step->slot).total = static_cast<int>(number(2));
         }
         else {
             throw std::invalid_argument("recorded row: " + std::string(line));
@@ -203,21 +204,21 @@ base::result<std::size_t> gradebook::row_of(std::int64_t user) const
     return at->second;
 }
 
-attempt& gradebook::attempt_of(enrollment& e, int slot)
+attempt& gradebook::attempt_of(enrollment& student, int slot)
 {
-    const auto at = std::ranges::lower_bound(e.attempts, slot, {}, &attempt::slot);
-    if (at != e.attempts.end() && at->slot == slot)
+    const auto at = std::ranges::lower_bound(student.attempts, slot, {}, &attempt::slot);
+    if (at != student.attempts.end() && at->slot == slot)
         return *at;
-    return *e.attempts.insert(at, attempt{slot, 0, 0});
+    return *student.attempts.insert(at, attempt{slot, 0, 0});
 }
 
 void gradebook::reveal_pass(std::size_t row, int slot, int worth)
 {
-    auto& e = enrollments_[row];
-    if (e.shown.test(slot))
+    auto& student = enrollments_[row];
+    if (student.shown.test(slot))
         return;
-    e.shown.set(slot);
-    e.score += worth;
+    student.shown.set(slot);
+    student.score += worth;
     if (passed_by_.size() <= static_cast<std::size_t>(slot))
         passed_by_.resize(static_cast<std::size_t>(std::max(course_.slots(), slot + 1)));
     ++passed_by_[static_cast<std::size_t>(slot)];
@@ -235,57 +236,60 @@ base::result<const step*> gradebook::gradable_step(std::int64_t step_id) const
     return task;
 }
 
-bool gradebook::can_submit(const enrollment& e, const step& task, base::time_point now) const
+bool gradebook::can_submit(const enrollment& student, const step& task, base::time_point now) const
 {
-    const auto* const tried = e.find_attempt(task.slot);
+    const auto* const tried = student.find_attempt(task.slot);
     const bool has_attempts =
         task.max_submissions == 0 || tried == nullptr || tried->total < task.max_submissions;
-    return has_attempts && !is_sent_for_review(e, task) &&
+    return has_attempts && !is_sent_for_review(student, task) &&
            course_.find_step(task.id).section->dates.is_active(now);
 }
 
 base::result<gradebook::pass_result> gradebook::record_passed_steps(std::size_t row,
     const std::vector<const step*>& steps, base::time_point now, base::duration staleness, int tries)
 {
-    auto& e = enrollments_[row];
-    for (const auto* s : steps)
-        if (!e.passed.test(s->slot) && !is_sent_for_review(e, *s) && !can_submit(e, *s, now))
-            return cannot_submit_error(*s);
+    auto& student = enrollments_[row];
+    for (const auto* step : steps)
+        if (!student.passed.test(step->slot) && !is_sent_for_review(student, *step) &&
+            !can_submit(student, *step, now))
+            return cannot_submit_error(*step);
     pass_result out;
-    for (const auto* s : steps) {
-        const bool is_accepted = is_sent_for_review(e, *s);
+    for (const auto* step : steps) {
+        const bool is_accepted = is_sent_for_review(student, *step);
         if (!is_accepted)
-            e.viewed_at = whole_milliseconds(now);
-        if (e.passed.test(s->slot))
+            student.viewed_at = whole_milliseconds(now);
+        if (student.passed.test(step->slot))
             continue;
-        e.passed.set(s->slot);
+        student.passed.set(step->slot);
         ++out.steps;
         if (!is_accepted)
-            submissions_.push_back({e.person->id, s->id, now});
-        if (!is_accepted && (tries > 1 || e.find_attempt(s->slot) != nullptr)) {
-            auto& a = attempt_of(e, s->slot);
+            submissions_.push_back({student.person->id, step->id, now});
+        if (!is_accepted && (tries > 1 || student.find_attempt(step->slot) != nullptr)) {
+            auto& a = attempt_of(student, step->slot);
             a.total += tries;
             a.first_success = a.total;
         }
-        const int worth = s->review ? 0 : s->worth;
+        const int worth = step->review ? 0 : step->worth;
         if (staleness.count() <= 0)
-            reveal_pass(row, s->slot, worth);
+            reveal_pass(row, step->slot, worth);
         else
-            pending_.emplace(now + staleness, pending{row, s->slot, worth});
+            pending_.emplace(now + staleness, pending{row, step->slot, worth});
     }
     ++changes_;
     if (out.steps == 0)
         return out;
     for (const auto& section : course_.sections()) {
-        for (const auto& l : section.lessons) {
-            const bool touched = std::ranges::any_of(steps,
-                [&](const step* s) { return s >= l.steps.data() && s < l.steps.data() + l.steps.size(); });
-            const auto p = touched ? lesson_progress(e, l) : progress{};
+        for (const auto& lesson : section.lessons) {
+            const bool touched = std::ranges::any_of(steps, [&](const step* step) {
+                return step >= lesson.steps.data() && step < lesson.steps.data() + lesson.steps.size();
+            });
+            const auto p = touched ? lesson_progress(student, lesson) : progress{};
             if (!touched || p.passed < p.total)
                 continue;
-            out.lessons.push_back(l.id);
-            e.unserved.push_back(passes_.size());
-            passes_.push_back({e.person->id, l.id, now, now + std::max(staleness, base::duration{}), {}});
+            out.lessons.push_back(lesson.id);
+            student.unserved.push_back(passes_.size());
+            passes_.push_back(
+                {student.person->id, lesson.id, now, now + std::max(staleness, base::duration{}), {}});
         }
     }
     return out;
@@ -297,11 +301,11 @@ base::result<gradebook::pass_result> gradebook::pass_lesson(
     const auto row = row_of(user);
     if (!row)
         return row.error();
-    const auto* const l = course_.find_lesson(lesson_id);
-    if (l == nullptr)
+    const auto* const lesson = course_.find_lesson(lesson_id);
+    if (lesson == nullptr)
         return base::fail(grade_errc::unknown_lesson, "lesson " + std::to_string(lesson_id));
     std::vector<const step*> steps;
-    for (const auto& s : l->steps)
+    for (const auto& s : lesson->steps)
         if (s.slot >= 0 && s.is_enabled)
             steps.push_back(&s);
     if (steps.empty())
@@ -341,14 +345,14 @@ base::result<void> gradebook::fail_step(std::int64_t user, std::int64_t step_id,
     const auto task = gradable_step(step_id);
     if (!task)
         return task.error();
-    auto& e = enrollments_[*row];
-    if (!can_submit(e, **task, now))
+    auto& student = enrollments_[*row];
+    if (!can_submit(student, **task, now))
         return cannot_submit_error(**task);
     const int slot = (*task)->slot;
-    auto& a = attempt_of(e, slot);
-    if (e.passed.test(slot) && a.total == 0)
-        a = {slot, 1, 1};
-    ++a.total;
+    auto& tries = attempt_of(student, slot);
+    if (student.passed.test(slot) && tries.total == 0)
+        tries = {slot, 1, 1};
+    ++tries.total;
     submissions_.push_back({user, step_id, now, false});
     return record_view(user, now);
 }
@@ -363,10 +367,10 @@ base::result<void> gradebook::send_for_review(std::int64_t user, std::int64_t st
         return task.error();
     if (!(*task)->review)
         return base::fail(grade_errc::nothing_to_pass, "step " + std::to_string(step_id) + " has no review");
-    auto& e = enrollments_[*row];
-    if (e.passed.test((*task)->slot) || !can_submit(e, **task, now))
+    auto& student = enrollments_[*row];
+    if (student.passed.test((*task)->slot) || !can_submit(student, **task, now))
         return cannot_submit_error(**task);
-    auto& a = attempt_of(e, (*task)->slot);
+    auto& a = attempt_of(student, (*task)->slot);
     a.first_success = ++a.total;
     a.is_sent_for_review = true;
     submissions_.push_back({user, step_id, now});
@@ -388,13 +392,13 @@ bool gradebook::refresh_row(std::int64_t row_id, base::time_point now)
     if (at == enrollments_.end())
         return false;
     const auto row = static_cast<std::size_t>(at - enrollments_.begin());
-    for (auto p = pending_.begin(); p != pending_.end();) {
-        if (p->second.row == row) {
-            reveal_pass(row, p->second.slot, p->second.worth);
-            p = pending_.erase(p);
+    for (auto change = pending_.begin(); change != pending_.end();) {
+        if (change->second.row == row) {
+            reveal_pass(row, change->second.slot, change->second.worth);
+            change = pending_.erase(change);
         }
         else {
-            ++p;
+            ++change;
         }
     }
     for (const auto i : at->unserved)
@@ -402,29 +406,30 @@ bool gradebook::refresh_row(std::int64_t row_id, base::time_point now)
     return true;
 }
 
-grade_page gradebook::select_page(const grade_query& q) const
+grade_page gradebook::select_page(const grade_query& query) const
 {
-    std::string filter = std::to_string(q.user.value_or(0)) + "|" + std::to_string(q.klass.value_or(0)) +
-                         "|" + (q.is_teacher ? (*q.is_teacher ? "1" : "0") : "-") +
-                         (q.include_unlisted ? "|all|" : "|") + std::to_string(q.shuffled_by.value_or(0)) +
-                         "|" + q.order + "|" + q.search;
+    std::string filter =
+        std::to_string(query.user.value_or(0)) + "|" + std::to_string(query.klass.value_or(0)) + "|" +
+        (query.is_teacher ? (*query.is_teacher ? "1" : "0") : "-") +
+        (query.include_unlisted ? "|all|" : "|") + std::to_string(query.shuffled_by.value_or(0)) + "|" +
+        query.order + "|" + query.search;
     if (filter != selected_for_ || selected_at_ != changes_) {
         selected_.clear();
-        const auto needle = base::to_lower(q.search);
-        const auto fits = [&](const enrollment& e) {
-            if (e.has_left || !(e.on_pages || q.user || q.include_unlisted))
+        const auto needle = base::to_lower(query.search);
+        const auto fits = [&](const enrollment& student) {
+            if (student.has_left || !(student.on_pages || query.user || query.include_unlisted))
                 return false;
-            if (q.klass && e.klass != *q.klass)
+            if (query.klass && student.klass != *query.klass)
                 return false;
-            if (q.is_teacher && e.is_teacher != *q.is_teacher)
+            if (query.is_teacher && student.is_teacher != *query.is_teacher)
                 return false;
-            return needle.empty() || std::to_string(e.person->id) == needle ||
-                   base::to_lower(e.person->first_name + " " + e.person->last_name).find(needle) !=
-                       std::string::npos ||
-                   base::to_lower(e.person->email).find(needle) != std::string::npos;
+            return needle.empty() || std::to_string(student.person->id) == needle ||
+                   base::to_lower(student.person->first_name + " " + student.person->last_name)
+                           .find(needle) != std::string::npos ||
+                   base::to_lower(student.person->email).find(needle) != std::string::npos;
         };
-        if (q.user) {
-            const auto at = by_user_.find(*q.user);
+        if (query.user) {
+            const auto at = by_user_.find(*query.user);
             if (at != by_user_.end() && fits(enrollments_[at->second]))
                 selected_.push_back(at->second);
         }
@@ -433,40 +438,40 @@ grade_page gradebook::select_page(const grade_query& q) const
                 if (fits(enrollments_[i]))
                     selected_.push_back(i);
         }
-        if (q.shuffled_by) {
-            seeded_random random(*q.shuffled_by);
+        if (query.shuffled_by) {
+            seeded_random random(*query.shuffled_by);
             for (auto left = selected_.size(); left > 1; --left)
                 std::swap(selected_[left - 1], selected_[random.next() % left]);
         }
         // Stable sorts, from the last key to the first. Without a key, rows stay in creation order, which is
         // by id.
-        auto keys = split(q.order, ',');
+        auto keys = split(query.order, ',');
         for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
             const bool down = key->starts_with('-');
             const auto name = down ? key->substr(1) : *key;
             const auto by = [&](auto value) {
-                std::ranges::stable_sort(selected_, [&](std::size_t a, std::size_t b) {
-                    return down ? value(enrollments_[b]) < value(enrollments_[a])
-                                : value(enrollments_[a]) < value(enrollments_[b]);
+                std::ranges::stable_sort(selected_, [&](std::size_t left, std::size_t right) {
+                    return down ? value(enrollments_[right]) < value(enrollments_[left])
+                                : value(enrollments_[left]) < value(enrollments_[right]);
                 });
             };
             if (name == "id")
-                by([](const enrollment& e) { return e.row_id; });
+                by([](const enrollment& student) { return student.row_id; });
             else if (name == "score")
-                by([](const enrollment& e) { return e.score; });
+                by([](const enrollment& student) { return student.score; });
             else if (name == "last_viewed")
-                by([](const enrollment& e) { return e.viewed_at.value_or(base::time_point{}); });
+                by([](const enrollment& student) { return student.viewed_at.value_or(base::time_point{}); });
         }
         selected_for_ = std::move(filter);
         selected_at_ = changes_;
     }
     grade_page out;
-    const auto first = (static_cast<std::size_t>(q.page) - 1) * static_cast<std::size_t>(q.page_size);
-    const auto last = std::min(first + static_cast<std::size_t>(q.page_size), selected_.size());
+    const auto first = (static_cast<std::size_t>(query.page) - 1) * static_cast<std::size_t>(query.page_size);
+    const auto last = std::min(first + static_cast<std::size_t>(query.page_size), selected_.size());
     for (std::size_t i = first; i < last; ++i)
         out.rows.push_back(selected_[i]);
     out.has_next = last < selected_.size() && first < selected_.size();
-    out.has_previous = q.page > 1;
+    out.has_previous = query.page > 1;
     return out;
 }
 
@@ -491,22 +496,22 @@ void gradebook::mark_served(const std::vector<std::size_t>& served, base::time_p
     }
 }
 
-gradebook::progress gradebook::lesson_progress(const enrollment& e, const lesson& l) const
+gradebook::progress gradebook::lesson_progress(const enrollment& student, const lesson& lesson) const
 {
     progress out;
-    for (const auto& s : l.steps) {
-        if (s.slot < 0)
+    for (const auto& step : lesson.steps) {
+        if (step.slot < 0)
             continue;
         ++out.total;
-        out.passed += e.passed.test(s.slot) ? 1 : 0;
+        out.passed += student.passed.test(step.slot) ? 1 : 0;
     }
     return out;
 }
 
-int gradebook::count_passed_by(const step& s) const
+int gradebook::count_passed_by(const step& step) const
 {
-    const auto slot = static_cast<std::size_t>(s.slot);
-    return s.slot >= 0 && slot < passed_by_.size() ? passed_by_[slot] : 0;
+    const auto slot = static_cast<std::size_t>(step.slot);
+    return step.slot >= 0 && slot < passed_by_.size() ? passed_by_[slot] : 0;
 }
 
 } // namespace coursegate::sandbox

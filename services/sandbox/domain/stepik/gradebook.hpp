@@ -27,7 +27,7 @@ enum class grade_errc
     cannot_submit,   // its section is not active, no attempt is left, or it waits for its review
 };
 const std::error_category& grade_category() noexcept;
-std::error_code make_error_code(grade_errc e) noexcept;
+std::error_code make_error_code(grade_errc code) noexcept;
 
 // One lesson of one student that became passed while the sandbox ran.
 struct pass_record
@@ -69,11 +69,11 @@ struct grade_page
     bool has_previous = false;
 };
 
-// Not thread safe. `c` must outlive it.
+// Not thread safe. `outline` must outlive it.
 class gradebook
 {
 public:
-    explicit gradebook(course& c) : course_(c), rows_(c) {}
+    explicit gradebook(course& outline) : course_(outline), rows_(outline) {}
 
     struct enrol_options
     {
@@ -84,7 +84,7 @@ public:
         int passed_lessons = 0; // of the course's gradable lessons, in course order; not listed in passes()
     };
     // Returns the existing row if the person is already enrolled; a person who had left comes back.
-    enrollment& enrol(const person& p, const enrol_options& o);
+    enrollment& enrol(const person& person, const enrol_options& options);
 
     struct row_change
     {
@@ -93,8 +93,8 @@ public:
         std::optional<bool> on_pages;
     };
     base::result<void> update_enrollment(
-        std::int64_t user, const row_change& c, base::time_point now); // unknown_student
-    std::size_t enrolled_count() const;                                // rows, teachers' included
+        std::int64_t user, const row_change& change, base::time_point now); // unknown_student
+    std::size_t enrolled_count() const;                                     // rows, teachers' included
 
     const std::vector<enrollment>& enrollments() const { return enrollments_; }
     const enrollment* find_enrollment(std::int64_t user) const; // also finds students who have left
@@ -103,7 +103,7 @@ public:
 
     // Adds the recorded row (course/recorded-row.tsv) to this course. Throws std::invalid_argument naming the
     // line.
-    void enrol_from_recorded_row(const person& p, std::string_view text);
+    void enrol_from_recorded_row(const person& person, std::string_view text);
 
     // What one call to record_passed_steps() changed.
     struct pass_result
@@ -133,7 +133,7 @@ public:
     void reveal_due_passes(base::time_point now);
     bool refresh_row(std::int64_t row_id, base::time_point now); // false: no such row
 
-    grade_page select_page(const grade_query& q) const;
+    grade_page select_page(const grade_query& query) const;
 
     // One row as JSON. `served` collects the passes (indices of passes()) that this row is the first to show.
     void append_row(
@@ -144,8 +144,8 @@ public:
     {
         int passed = 0, total = 0;
     };
-    progress lesson_progress(const enrollment& e, const lesson& l) const;
-    int count_passed_by(const step& s) const; // students who passed it, as steps show it
+    progress lesson_progress(const enrollment& student, const lesson& lesson) const;
+    int count_passed_by(const step& step) const; // students who passed it, as steps show it
 
 private:
     struct pending
@@ -157,11 +157,11 @@ private:
 
     base::result<std::size_t> row_of(std::int64_t user) const; // only for a student who has not left
     base::result<const step*> gradable_step(std::int64_t step_id) const;
-    bool can_submit(const enrollment& e, const step& task, base::time_point now) const;
+    bool can_submit(const enrollment& student, const step& task, base::time_point now) const;
     base::result<pass_result> record_passed_steps(std::size_t row, const std::vector<const step*>& steps,
         base::time_point now, base::duration staleness, int tries);
     void reveal_pass(std::size_t row, int slot, int worth);
-    attempt& attempt_of(enrollment& e, int slot);
+    attempt& attempt_of(enrollment& student, int slot);
 
     course& course_;
     const grade_rows rows_;

@@ -26,10 +26,11 @@ void stripe_checkout::reset()
     calls_.clear();
 }
 
-void stripe_checkout::emit_event(std::string_view event, const session& s, const reversal* r) const
+void stripe_checkout::emit_event(
+    std::string_view event, const session& session, const reversal* reversal) const
 {
     if (on_event)
-        on_event(event, s, r);
+        on_event(event, session, reversal);
 }
 
 session* stripe_checkout::find_session(std::string_view id)
@@ -66,27 +67,27 @@ session& stripe_checkout::create_session(session params)
     return out;
 }
 
-void stripe_checkout::ensure_payment_intent(session& s)
+void stripe_checkout::ensure_payment_intent(session& session)
 {
-    if (s.intent.empty())
-        s.intent = new_id("pi_");
-    by_id_[s.intent] = &s;
+    if (session.intent.empty())
+        session.intent = new_id("pi_");
+    by_id_[session.intent] = &session;
 }
 
-bool stripe_checkout::pay_session(session& s)
+bool stripe_checkout::pay_session(session& session)
 {
-    if (s.status != session_status::open)
+    if (session.status != session_status::open)
         return false;
-    ensure_payment_intent(s);
-    s.status = session_status::complete;
-    s.decline_code.clear();
-    s.paid_at = clock_.now();
-    if (s.saves_card) {
-        s.customer = new_id("cus_");
-        s.card = new_id("pm_");
-        cards_[s.card] = {s.account, s.customer, ""};
+    ensure_payment_intent(session);
+    session.status = session_status::complete;
+    session.decline_code.clear();
+    session.paid_at = clock_.now();
+    if (session.saves_card) {
+        session.customer = new_id("cus_");
+        session.card = new_id("pm_");
+        cards_[session.card] = {session.account, session.customer, ""};
     }
-    emit_event("checkout.session.completed", s);
+    emit_event("checkout.session.completed", session);
     return true;
 }
 
@@ -124,21 +125,21 @@ session& stripe_checkout::charge_saved_card(session params)
     return out;
 }
 
-bool stripe_checkout::decline_card(session& s, std::string code)
+bool stripe_checkout::decline_card(session& session, std::string code)
 {
-    if (s.status != session_status::open)
+    if (session.status != session_status::open)
         return false;
-    ensure_payment_intent(s);
-    s.decline_code = std::move(code);
+    ensure_payment_intent(session);
+    session.decline_code = std::move(code);
     return true;
 }
 
-bool stripe_checkout::expire_session(session& s)
+bool stripe_checkout::expire_session(session& session)
 {
-    if (s.status != session_status::open)
+    if (session.status != session_status::open)
         return false;
-    s.status = session_status::expired;
-    emit_event("checkout.session.expired", s);
+    session.status = session_status::expired;
+    emit_event("checkout.session.expired", session);
     return true;
 }
 
@@ -150,63 +151,64 @@ void stripe_checkout::expire_session()
             expire_session(s);
 }
 
-reversal stripe_checkout::reversal_of(const session& s, const char* prefix, std::int64_t amount) const
+reversal stripe_checkout::reversal_of(const session& session, const char* prefix, std::int64_t amount) const
 {
     reversal out;
     out.id = new_id(prefix);
-    out.account = s.account;
-    out.session = s.id;
+    out.account = session.account;
+    out.session = session.id;
     out.amount = amount;
     out.created_at = clock_.now();
     return out;
 }
 
 reversal& stripe_checkout::create_refund(
-    session& s, std::optional<std::int64_t> amount, metadata extra, std::string by)
+    session& session, std::optional<std::int64_t> amount, metadata extra, std::string by)
 {
-    if (!s.paid_at)
+    if (!session.paid_at)
         throw api_error(400, "", "This PaymentIntent does not have a successful charge to refund.");
-    if (s.refunded == s.amount)
+    if (session.refunded == session.amount)
         throw api_error(400, "charge_already_refunded", "The charge has already been refunded.");
     if (std::ranges::any_of(disputes_,
-            [&](const reversal& d) { return d.session == s.id && d.status != reversal_status::won; }))
+            [&](const reversal& d) { return d.session == session.id && d.status != reversal_status::won; }))
         throw api_error(400, "charge_disputed", "The charge has been charged back; cannot issue a refund.");
-    const auto cents = amount.value_or(s.amount - s.refunded);
-    if (cents < 1 || cents > s.amount - s.refunded)
+    const auto cents = amount.value_or(session.amount - session.refunded);
+    if (cents < 1 || cents > session.amount - session.refunded)
         throw api_error(
             400, "", "The refund amount is greater than the unrefunded amount on the charge.", "amount");
-    auto& out = refunds_.emplace_back(reversal_of(s, "re_", cents));
+    auto& out = refunds_.emplace_back(reversal_of(session, "re_", cents));
     out.metadata = std::move(extra);
     out.made_by = std::move(by);
     out.status =
         settings_.stripe_refunds == "succeeded" ? reversal_status::succeeded : reversal_status::pending;
-    s.refunded += cents;
-    emit_event("refund.created", s, &out);
+    session.refunded += cents;
+    emit_event("refund.created", session, &out);
     if (settings_.stripe_refunds == "failed")
         settle_refund(out, "insufficient_funds");
     return out;
 }
 
-void stripe_checkout::settle_refund(reversal& r, std::string failed_for)
+void stripe_checkout::settle_refund(reversal& refund, std::string failed_for)
 {
-    if (r.status != reversal_status::pending)
+    if (refund.status != reversal_status::pending)
         return;
-    auto& s = *find_session(r.session);
-    r.status = failed_for.empty() ? reversal_status::succeeded : reversal_status::failed;
-    r.reason = std::move(failed_for);
-    if (r.status == reversal_status::failed)
-        s.refunded -= r.amount;
-    emit_event(r.status == reversal_status::failed ? "refund.failed" : "refund.updated", s, &r);
+    auto& session = *find_session(refund.session);
+    refund.status = failed_for.empty() ? reversal_status::succeeded : reversal_status::failed;
+    refund.reason = std::move(failed_for);
+    if (refund.status == reversal_status::failed)
+        session.refunded -= refund.amount;
+    emit_event(
+        refund.status == reversal_status::failed ? "refund.failed" : "refund.updated", session, &refund);
 }
 
-reversal& stripe_checkout::open_or_close_dispute(session& s, reversal_status status)
+reversal& stripe_checkout::open_or_close_dispute(session& session, reversal_status status)
 {
-    const auto known = std::ranges::find(disputes_, s.id, &reversal::session);
-    if (status == reversal_status::needs_response && s.paid_at && known == disputes_.end()) {
-        auto& out = disputes_.emplace_back(reversal_of(s, "du_", s.amount));
+    const auto known = std::ranges::find(disputes_, session.id, &reversal::session);
+    if (status == reversal_status::needs_response && session.paid_at && known == disputes_.end()) {
+        auto& out = disputes_.emplace_back(reversal_of(session, "du_", session.amount));
         out.status = status;
         out.reason = "fraudulent";
-        emit_event("charge.dispute.created", s, &out);
+        emit_event("charge.dispute.created", session, &out);
         return out;
     }
     if ((status != reversal_status::won && status != reversal_status::lost) || known == disputes_.end() ||
@@ -214,7 +216,7 @@ reversal& stripe_checkout::open_or_close_dispute(session& s, reversal_status sta
         throw api_error(
             400, "", "A successful payment can have one dispute, which is opened once and closed once.");
     known->status = status;
-    emit_event("charge.dispute.closed", s, &*known);
+    emit_event("charge.dispute.closed", session, &*known);
     return *known;
 }
 
@@ -226,10 +228,11 @@ const cached_response* stripe_checkout::find_cached_response(
                                                                                        : nullptr;
 }
 
-void stripe_checkout::cache_response(const std::string& of_account, const std::string& key, cached_response c)
+void stripe_checkout::cache_response(
+    const std::string& of_account, const std::string& key, cached_response response)
 {
-    c.at = clock_.now();
-    calls_[{of_account, key}] = std::move(c);
+    response.at = clock_.now();
+    calls_[{of_account, key}] = std::move(response);
 }
 
 } // namespace coursegate::sandbox::stripe

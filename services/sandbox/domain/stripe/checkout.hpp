@@ -23,8 +23,10 @@ namespace coursegate::sandbox::stripe {
 class api_error : public std::runtime_error
 {
 public:
-    api_error(int s, std::string c, const std::string& message, std::string p = {})
-        : std::runtime_error(message), status(s), code(std::move(c)), param(std::move(p))
+    api_error(
+        int http_status, std::string error_code, const std::string& message, std::string parameter_name = {})
+        : std::runtime_error(message), status(http_status), code(std::move(error_code)),
+          param(std::move(parameter_name))
     {}
 
     int status;
@@ -105,7 +107,7 @@ public:
     static constexpr auto first_key = "sk_live_sandbox";
     static constexpr auto first_signing_secret = "whsec_sandbox";
 
-    stripe_checkout(const base::clock& clock, const settings& s) : clock_(clock), settings_(s) {}
+    stripe_checkout(const base::clock& clock, const settings& options) : clock_(clock), settings_(options) {}
     void reset(); // leaves only the first account, without sessions
 
     std::map<std::string, account, std::less<>> accounts;             // by secret key
@@ -121,29 +123,31 @@ public:
     session& charge_saved_card(session params);
     saved_card& require_card(const std::string& account, const std::string& id);
     void detach_card(const std::string& account, const std::string& id);
-    reversal& create_refund(session& s, std::optional<std::int64_t> amount, metadata extra, std::string by);
+    reversal& create_refund(
+        session& session, std::optional<std::int64_t> amount, metadata extra, std::string by);
 
     // Changes caused by the buyer or by time. False: the session is not open, and nothing changes.
-    bool pay_session(session& s);
-    bool decline_card(
-        session& s, std::string code); // the session stays open for another card, and no webhook is sent
-    bool expire_session(session& s);
-    void expire_session();                                   // all sessions whose time is over
-    void settle_refund(reversal& r, std::string failed_for); // a pending refund; empty `failed_for`: success
+    bool pay_session(session& session);
+    bool decline_card(session& session,
+        std::string code); // the session stays open for another card, and no webhook is sent
+    bool expire_session(session& session);
+    void expire_session(); // all sessions whose time is over
+    void settle_refund(
+        reversal& refund, std::string failed_for); // a pending refund; empty `failed_for`: success
     // Opens a dispute over the whole payment, or closes the open dispute as won or lost.
-    reversal& open_or_close_dispute(session& s, reversal_status status);
+    reversal& open_or_close_dispute(session& session, reversal_status status);
 
     const cached_response* find_cached_response(
         const std::string& account, const std::string& key) const; // of 24 hours
-    void cache_response(const std::string& account, const std::string& key, cached_response c);
+    void cache_response(const std::string& account, const std::string& key, cached_response response);
 
     // Called with "checkout.session.completed" and so on; with a reversal if the event is about that.
-    std::function<void(std::string_view event, const session& s, const reversal* r)> on_event;
+    std::function<void(std::string_view event, const session& session, const reversal* reversal)> on_event;
 
 private:
-    void emit_event(std::string_view event, const session& s, const reversal* r = nullptr) const;
-    void ensure_payment_intent(session& s);
-    reversal reversal_of(const session& s, const char* prefix, std::int64_t amount) const;
+    void emit_event(std::string_view event, const session& session, const reversal* reversal = nullptr) const;
+    void ensure_payment_intent(session& session);
+    reversal reversal_of(const session& session, const char* prefix, std::int64_t amount) const;
 
     const base::clock& clock_;
     const settings& settings_;

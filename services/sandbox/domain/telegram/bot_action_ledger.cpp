@@ -31,13 +31,15 @@ peak_rates compute_peak_rates(
     peak_rates out;
     std::map<std::int64_t, std::deque<base::time_point>> bots;
     std::map<std::pair<std::int64_t, std::int64_t>, std::deque<base::time_point>> chats, groups;
-    for (const auto& e : entries) {
-        if (e.action != bot_action::sent && e.action != bot_action::edited)
+    for (const auto& entry : entries) {
+        if (entry.action != bot_action::sent && entry.action != bot_action::edited)
             continue;
-        out.of_bot = std::max(out.of_bot, count_in_window(bots[e.bot], e.at, second));
-        out.to_chat = std::max(out.to_chat, count_in_window(chats[{e.bot, e.chat}], e.at, second));
-        if (e.chat < 0)
-            out.to_group = std::max(out.to_group, count_in_window(groups[{e.bot, e.chat}], e.at, minute));
+        out.of_bot = std::max(out.of_bot, count_in_window(bots[entry.bot], entry.at, second));
+        out.to_chat =
+            std::max(out.to_chat, count_in_window(chats[{entry.bot, entry.chat}], entry.at, second));
+        if (entry.chat < 0)
+            out.to_group =
+                std::max(out.to_group, count_in_window(groups[{entry.bot, entry.chat}], entry.at, minute));
     }
     return out;
 }

@@ -15,11 +15,11 @@ constexpr std::chrono::hours message_update_ttl{24};     // in a bot's queue
 constexpr std::chrono::seconds callback_update_ttl{150}; // in a bot's queue
 
 // True for "/start" and "/start@this_bot"; false for a command addressed to another bot.
-bool is_command_for(const text& t, const account& bot)
+bool is_command_for(const text& formatted, const account& bot)
 {
-    if (!t.plain.starts_with('/'))
+    if (!formatted.plain.starts_with('/'))
         return false;
-    const auto word = t.plain.substr(0, t.plain.find_first_of(" \n"));
+    const auto word = formatted.plain.substr(0, formatted.plain.find_first_of(" \n"));
     const auto sign = word.find('@');
     return sign == std::string::npos || word.substr(sign + 1) == bot.username;
 }
@@ -53,25 +53,25 @@ void messenger::reset()
     ledger.clear();
     limits_ = {};
     next_person_ = first_person;
-    account a;
-    a.id = first_bot;
-    a.first_name = "Sandbox";
-    a.username = "sandbox_bot";
-    add_bot(std::move(a), std::string(first_bot_token), false);
+    account account;
+    account.id = first_bot;
+    account.first_name = "Sandbox";
+    account.username = "sandbox_bot";
+    add_bot(std::move(account), std::string(first_bot_token), false);
     if (on_change)
         on_change();
 }
 
 // --- Accounts and chats ---
 
-account& messenger::add_account(account a)
+account& messenger::add_account(account account)
 {
-    while (a.id == 0 && accounts_.contains(next_person_))
+    while (account.id == 0 && accounts_.contains(next_person_))
         ++next_person_;
-    if (a.id == 0)
-        a.id = next_person_++;
-    const auto id = a.id;
-    return accounts_.insert_or_assign(id, std::move(a)).first->second;
+    if (account.id == 0)
+        account.id = next_person_++;
+    const auto id = account.id;
+    return accounts_.insert_or_assign(id, std::move(account)).first->second;
 }
 
 const account* messenger::find_account(std::int64_t id) const
@@ -80,16 +80,16 @@ const account* messenger::find_account(std::int64_t id) const
     return at == accounts_.end() ? nullptr : &at->second;
 }
 
-bot& messenger::add_bot(account a, std::string token, bool reads_groups)
+bot& messenger::add_bot(account account, std::string token, bool reads_groups)
 {
-    a.is_bot = true;
-    const auto id = a.id;
-    add_account(std::move(a));
-    auto& b = bots_[id];
-    b.id = id;
-    b.token = std::move(token);
-    b.reads_groups = reads_groups;
-    return b;
+    account.is_bot = true;
+    const auto id = account.id;
+    add_account(std::move(account));
+    auto& bot = bots_[id];
+    bot.id = id;
+    bot.token = std::move(token);
+    bot.reads_groups = reads_groups;
+    return bot;
 }
 
 bot* messenger::find_bot(std::int64_t id)
@@ -120,38 +120,38 @@ chat* messenger::find_group(std::int64_t id)
 
 // --- User actions ---
 
-chat& messenger::ensure_private_chat(const account& person, const bot& b)
+chat& messenger::ensure_private_chat(const account& person, const bot& bot)
 {
-    auto& c = private_chats_[b.id][person.id];
-    if (c.id == 0) {
-        c.id = person.id;
-        c.instance = new_id();
-        c.members[b.id] = {member_status::member};
+    auto& chat = private_chats_[bot.id][person.id];
+    if (chat.id == 0) {
+        chat.id = person.id;
+        chat.instance = new_id();
+        chat.members[bot.id] = {member_status::member};
     }
-    return c;
+    return chat;
 }
 
 const message& messenger::send_user_message(
     chat& in, const account& person, std::string text, std::int32_t reply_to)
 {
-    message m;
-    m.from = person.id;
-    m.text.plain = std::move(text);
-    m.text = prepare_message_text(std::move(m.text), false);
-    m.reply_to = reply_to;
+    message message;
+    message.from = person.id;
+    message.text.plain = std::move(text);
+    message.text = prepare_message_text(std::move(message.text), false);
+    message.reply_to = reply_to;
     if (in.keyboard && in.keyboard->one_time)
         in.keyboard.reset();
-    return add_message(in, nullptr, std::move(m));
+    return add_message(in, nullptr, std::move(message));
 }
 
 const message& messenger::share_contact(chat& in, const account& person)
 {
-    message m;
-    m.from = person.id;
-    m.contact = telegram::contact{person.phone, person.first_name, person.last_name, person.id};
+    message message;
+    message.from = person.id;
+    message.contact = telegram::contact{person.phone, person.first_name, person.last_name, person.id};
     if (in.keyboard && in.keyboard->one_time)
         in.keyboard.reset();
-    return add_message(in, nullptr, std::move(m));
+    return add_message(in, nullptr, std::move(message));
 }
 
 const button_press& messenger::press_button(
@@ -164,20 +164,20 @@ const button_press& messenger::press_button(
     pressed.data = data;
     pressed.chat_instance = in.instance;
 
-    auto& b = bots_.at(under.from);
-    auto& p = presses_[pressed.id];
-    p.id = pressed.id;
-    p.bot = b.id;
-    p.person = person.id;
-    p.at = now();
-    last_presses_[{person.id, b.id}] = p.id;
+    auto& bot = bots_.at(under.from);
+    auto& press = presses_[pressed.id];
+    press.id = pressed.id;
+    press.bot = bot.id;
+    press.person = person.id;
+    press.at = now();
+    last_presses_[{person.id, bot.id}] = press.id;
 
-    update u;
-    u.what = std::move(pressed);
-    u.expires_at = now() + callback_update_ttl;
-    enqueue_update(b, std::move(u));
+    update update;
+    update.what = std::move(pressed);
+    update.expires_at = now() + callback_update_ttl;
+    enqueue_update(bot, std::move(update));
     notify_chat_changed(in);
-    return p;
+    return press;
 }
 
 void messenger::set_blocked(chat& in, const account& person, bool is_blocked)
@@ -188,91 +188,92 @@ void messenger::set_blocked(chat& in, const account& person, bool is_blocked)
 
 void messenger::erase_message(chat& in, std::int32_t message_id)
 {
-    std::erase_if(in.messages, [&](const message& m) { return m.id == message_id; });
+    std::erase_if(in.messages, [&](const message& message) { return message.id == message_id; });
     notify_chat_changed(in);
 }
 
 // --- Internals ---
 
-message& messenger::add_message(chat& to, bot* sender, message m)
+message& messenger::add_message(chat& to, bot* sender, message message)
 {
     const bool is_private = to.kind == chat_kind::private_chat;
     auto& last = is_private ? bots_.at(to.members.begin()->first).last_message : to.last_message;
-    m.id = ++last;
-    m.chat = to.id;
-    m.at = now();
-    m.is_channel_post = to.kind == chat_kind::channel;
+    message.id = ++last;
+    message.chat = to.id;
+    message.at = now();
+    message.is_channel_post = to.kind == chat_kind::channel;
     to.is_unstarted = to.is_unstarted && sender != nullptr;
-    auto& kept = to.messages.emplace_back(std::move(m));
+    auto& kept = to.messages.emplace_back(std::move(message));
     if (sender == nullptr)
         notify_bots(to, kept);
     notify_chat_changed(to);
     return kept;
 }
 
-void messenger::notify_bots(chat& in, const message& m)
+void messenger::notify_bots(chat& in, const message& message)
 {
-    const bool is_service =
-        m.new_member != 0 || m.migrate_to != 0 || m.migrate_from != 0 || !m.new_title.empty();
-    const auto* const original = m.reply_to == 0 ? nullptr : in.find_message(m.reply_to);
-    for (auto& [id, b] : bots_) {
+    const bool is_service = message.new_member != 0 || message.migrate_to != 0 || message.migrate_from != 0 ||
+                            !message.new_title.empty();
+    const auto* const original = message.reply_to == 0 ? nullptr : in.find_message(message.reply_to);
+    for (auto& [id, bot] : bots_) {
         const auto is = member_of(in, id);
-        const bool hears = in.kind == chat_kind::private_chat || b.reads_groups || is.is_administrator() ||
-                           is_service || is_command_for(m.text, accounts_.at(id)) ||
+        const bool hears = in.kind == chat_kind::private_chat || bot.reads_groups || is.is_administrator() ||
+                           is_service || is_command_for(message.text, accounts_.at(id)) ||
                            (original != nullptr && original->from == id);
         if (is.is_in_chat() && hears)
-            enqueue_update(b, m);
+            enqueue_update(bot, message);
     }
 }
 
-void messenger::enqueue_update(bot& b, update u)
+void messenger::enqueue_update(bot& bot, update update)
 {
     // A bot must ask for chat_member by name.
-    if (b.allowed ? std::ranges::count(*b.allowed, u.type()) == 0 : u.type() == "chat_member")
+    if (bot.allowed ? std::ranges::count(*bot.allowed, update.type()) == 0 : update.type() == "chat_member")
         return;
-    b.updates.push(std::move(u), now());
+    bot.updates.push(std::move(update), now());
     if (on_update)
-        on_update(b);
+        on_update(bot);
 }
 
-void messenger::enqueue_update(bot& b, update::content what)
+void messenger::enqueue_update(bot& bot, update::content what)
 {
-    enqueue_update(b, update{0, std::move(what), now() + message_update_ttl});
+    enqueue_update(bot, update{0, std::move(what), now() + message_update_ttl});
 }
 
-void messenger::enforce_rate_limit(bot& b, const chat& to)
+void messenger::enforce_rate_limit(bot& bot, const chat& to)
 {
-    limit_settings s;
-    s.per_second = settings_.telegram_per_second;
-    s.chat_per_second = settings_.telegram_chat_per_second;
-    s.chat_burst = settings_.telegram_chat_at_once;
-    s.group_per_minute = settings_.telegram_group_per_minute;
-    s.time_scale = settings_.telegram_time_scale;
-    const auto verdict = limits_.try_acquire(b.id, to.id, to.kind != chat_kind::private_chat, now(), s);
+    limit_settings limits;
+    limits.per_second = settings_.telegram_per_second;
+    limits.chat_per_second = settings_.telegram_chat_per_second;
+    limits.chat_burst = settings_.telegram_chat_at_once;
+    limits.group_per_minute = settings_.telegram_group_per_minute;
+    limits.time_scale = settings_.telegram_time_scale;
+    const auto verdict =
+        limits_.try_acquire(bot.id, to.id, to.kind != chat_kind::private_chat, now(), limits);
     if (verdict.retry_after == 0)
         return;
-    record_in_ledger(bot_action::refused, b, to.id, 0, "");
+    record_in_ledger(bot_action::refused, bot, to.id, 0, "");
     ledger.back().retry_after = verdict.retry_after;
     ledger.back().is_early_retry = verdict.is_early_retry;
     throw too_many_requests(verdict.retry_after);
 }
 
 void messenger::record_in_ledger(
-    bot_action action, const bot& b, std::int64_t chat_id, std::int32_t message_id, std::string text)
+    bot_action action, const bot& bot, std::int64_t chat_id, std::int32_t message_id, std::string text)
 {
-    ledger_entry e;
-    e.at = now();
-    e.action = action;
-    e.bot = b.id;
-    e.chat = chat_id;
-    e.message = message_id;
-    e.text = std::move(text);
-    ledger.push_back(std::move(e));
+    ledger_entry entry;
+    entry.at = now();
+    entry.action = action;
+    entry.bot = bot.id;
+    entry.chat = chat_id;
+    entry.message = message_id;
+    entry.text = std::move(text);
+    ledger.push_back(std::move(entry));
 }
 
-void messenger::notify_chat_changed(chat& c)
+void messenger::notify_chat_changed(chat& chat)
 {
-    ++c.changes;
+    ++chat.changes;
     if (on_change)
         on_change();
 }

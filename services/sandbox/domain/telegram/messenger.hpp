@@ -161,11 +161,11 @@ public:
     std::function<void()> on_change;
 
     // --- Accounts and chats ---
-    account& add_account(account a); // assigns an id if it is 0; replaces an account with that id
+    account& add_account(account account); // assigns an id if it is 0; replaces an account with that id
     const account* find_account(std::int64_t id) const;
     const std::map<std::int64_t, account>& accounts() const { return accounts_; }
 
-    bot& add_bot(account a, std::string token, bool reads_groups);
+    bot& add_bot(account account, std::string token, bool reads_groups);
     bot* find_bot(std::int64_t id);
     bot* find_bot(std::string_view token);
     const std::map<std::int64_t, bot>& bots() const { return bots_; }
@@ -174,13 +174,14 @@ public:
     chat* find_chat(std::int64_t person, const bot& peer_bot);
     // Groups include channels.
     chat* find_group(std::int64_t id);
-    chat* find_group(const std::string& name);               // "@name", or the id
-    chat* find_chat_by_link(const std::string& url);         // an invite link, or https://t.me/<name>
-    member member_of(const chat& c, std::int64_t who) const; // `left` for non-members and after a ban's end
+    chat* find_group(const std::string& name);       // "@name", or the id
+    chat* find_chat_by_link(const std::string& url); // an invite link, or https://t.me/<name>
+    member member_of(
+        const chat& chat, std::int64_t who) const; // `left` for non-members and after a ban's end
     const std::map<std::int64_t, chat>& groups() const { return groups_; }
 
     // --- User actions ---
-    chat& ensure_private_chat(const account& person, const bot& b); // creates the chat if needed
+    chat& ensure_private_chat(const account& person, const bot& bot); // creates the chat if needed
     const message& send_user_message(
         chat& in, const account& person, std::string text, std::int32_t reply_to = 0);
     const message& share_contact(chat& in, const account& person);
@@ -194,16 +195,16 @@ public:
     // Channels and groups: messenger_for_chats.cpp ----------------------------------------------------------
     chat& add_chat(chat_kind kind, std::string title, std::int64_t owner, std::int64_t id = 0); // 0: a new id
     void set_member(chat& in, std::int64_t who, member is, std::int64_t by); // checks no rights
-    void rename_chat(chat& c, std::string title);
+    void rename_chat(chat& chat, std::string title);
     chat& upgrade_to_supergroup(chat& group, const account& by);
-    // The person opens a link to `c`. Returns "member", "requested", or "expired" (also for a banned person).
-    std::string_view join_by_link(chat& c, const account& person, const std::string& url);
+    // The person opens a link to `chat`. Returns "member", "requested", or "expired" (also for a banned person).
+    std::string_view join_by_link(chat& chat, const account& person, const std::string& url);
     // These check the rights of the person or bot that acts.
     void resolve_join_request(chat& in, std::int64_t by, std::int64_t person, bool is_approved);
     const invite_link& add_invite_link(chat& to, invite_link link); // appends the secret to `link.url`
     const invite_link& revoke_link(chat& of, std::int64_t by, const std::string& url);
-    void ban(bot& b, chat& from, std::int64_t person, base::time_point until);
-    void unban(bot& b, chat& in, std::int64_t person, bool only_if_banned); // else a member is removed
+    void ban(bot& bot, chat& from, std::int64_t person, base::time_point until);
+    void unban(bot& bot, chat& in, std::int64_t person, bool only_if_banned); // else a member is removed
 
     // --- Bot actions ---
     enum class access
@@ -211,7 +212,7 @@ public:
         read,
         write,
     };
-    chat& require_chat_access(bot& b, const std::string& chat_id, access a);
+    chat& require_chat_access(bot& bot, const std::string& chat_id, access needed);
 
     struct draft
     {
@@ -223,31 +224,32 @@ public:
         std::int32_t reply_to = 0;
         bool may_lack_reply = false;
     };
-    const message& send_bot_message(bot& b, chat& to, draft d);
+    const message& send_bot_message(bot& bot, chat& to, draft outgoing);
     // Without a text only the buttons change.
-    const message& edit_bot_message(bot& b, chat& in, std::int32_t id, std::optional<telegram::text> t,
-        const markup& m, const link_preview& preview);
-    void delete_bot_message(bot& b, chat& in, std::int32_t id);
+    const message& edit_bot_message(bot& bot, chat& in, std::int32_t id,
+        std::optional<telegram::text> new_text, const markup& buttons, const link_preview& preview);
+    void delete_bot_message(bot& bot, chat& in, std::int32_t id);
     void answer_callback(
-        bot& b, const std::string& press_id, std::string text, std::string url, bool is_alert);
+        bot& bot, const std::string& press_id, std::string text, std::string url, bool is_alert);
     void show_chat_action(chat& in, std::string action);
-    void profile_changed(bot& b);
+    void profile_changed(bot& bot);
 
     // Stars: messenger_for_stars.cpp
-    std::shared_ptr<const telegram::invoice> store_invoice(bot& b, telegram::invoice i); // assigns its link
-    void answer_checkout(bot& b, const std::string& id, bool is_agreed, std::string error);
-    void refund_stars(bot& b, std::int64_t person, const std::string& charge);
-    void cancel_subscription(bot& b, std::int64_t person, const std::string& first_charge);
+    std::shared_ptr<const telegram::invoice> store_invoice(
+        bot& bot, telegram::invoice invoice); // assigns its link
+    void answer_checkout(bot& bot, const std::string& id, bool is_agreed, std::string error);
+    void refund_stars(bot& bot, std::int64_t person, const std::string& charge);
+    void cancel_subscription(bot& bot, std::int64_t person, const std::string& first_charge);
     void cancel_own_subscriptions(const account& person);
     // Charges each subscription that has expired. Those of the people in `without_stars` fail.
     void renew_subscriptions(const std::vector<std::int64_t>& without_stars);
 
     // Gifts: messenger_for_gifts.cpp
     void send_gift(
-        bot& b, const std::string& gift_id, bought_gift order); // fills in the gift and the transaction
+        bot& bot, const std::string& gift_id, bought_gift order); // fills in the gift and the transaction
     std::vector<gift> gifts;
 
-    std::shared_ptr<const telegram::file> store_file(telegram::file f); // assigns its ids
+    std::shared_ptr<const telegram::file> store_file(telegram::file upload); // assigns its ids
     std::shared_ptr<const telegram::file> find_file(const std::string& id) const;
 
     const button_press* last_press(std::int64_t person, std::int64_t bot) const;
@@ -259,20 +261,20 @@ public:
 
 private:
     base::time_point now() const { return clock_.now(); }
-    message& add_message(chat& to, bot* sender, message m); // no sender: a person
-    void notify_bots(chat& in, const message& m);
-    void enqueue_update(bot& b, update u);
-    void enqueue_update(bot& b, update::content what); // the update lasts a day
-    void check_access(const bot& b, const chat& c, access a) const;
-    void check_removable(const bot& b, const chat& from, std::int64_t person) const;
-    bool has_recent_join_request(std::int64_t person, const bot& b) const;
-    bool shares_group(std::int64_t person, const bot& b) const;
-    void enforce_rate_limit(bot& b, const chat& to);
+    message& add_message(chat& to, bot* sender, message message); // no sender: a person
+    void notify_bots(chat& in, const message& message);
+    void enqueue_update(bot& bot, update update);
+    void enqueue_update(bot& bot, update::content what); // the update lasts a day
+    void check_access(const bot& bot, const chat& chat, access needed) const;
+    void check_removable(const bot& bot, const chat& from, std::int64_t person) const;
+    bool has_recent_join_request(std::int64_t person, const bot& bot) const;
+    bool shares_group(std::int64_t person, const bot& bot) const;
+    void enforce_rate_limit(bot& bot, const chat& to);
     void record_in_ledger(
-        bot_action action, const bot& b, std::int64_t chat_id, std::int32_t message_id, std::string text);
-    void notify_chat_changed(chat& c);
-    void write_receipt(bot& b, std::int64_t person, telegram::receipt r);
-    void check_gift_receiver(bot& b, const bought_gift& order);
+        bot_action action, const bot& bot, std::int64_t chat_id, std::int32_t message_id, std::string text);
+    void notify_chat_changed(chat& chat);
+    void write_receipt(bot& bot, std::int64_t person, telegram::receipt receipt);
+    void check_gift_receiver(bot& bot, const bought_gift& order);
     static std::string new_id();
 
     const base::clock& clock_;

@@ -15,148 +15,149 @@ constexpr std::chrono::seconds chat_action_duration{5};
 constexpr int max_answer_length = 200; // characters
 
 // `right` covers everybody's messages. In a channel, the bot's own posts need the right to post.
-bool can_modify_message(const member& is, const bot& b, const message& m, std::string_view right)
+bool can_modify_message(const member& is, const bot& bot, const message& message, std::string_view right)
 {
-    return is.has_right(right) || (m.from == b.id && (!m.is_channel_post || is.has_right("post_messages")));
+    return is.has_right(right) ||
+           (message.from == bot.id && (!message.is_channel_post || is.has_right("post_messages")));
 }
 
 } // namespace
 
-chat& messenger::require_chat_access(bot& b, const std::string& chat_id, access a)
+chat& messenger::require_chat_access(bot& bot, const std::string& chat_id, access needed)
 {
     if (chat_id.empty())
         throw bad_request("chat_id is empty");
     const auto id = to_integer(chat_id);
-    auto* const c = id > 0 ? find_chat(*id, b) : find_group(chat_id);
-    if (c == nullptr && id && shares_group(*id, b))
+    auto* const chat = id > 0 ? find_chat(*id, bot) : find_group(chat_id);
+    if (chat == nullptr && id && shares_group(*id, bot))
         throw forbidden("bot can't initiate conversation with a user");
-    if (c == nullptr)
+    if (chat == nullptr)
         throw bad_request("chat not found");
-    check_access(b, *c, a);
-    return *c;
+    check_access(bot, *chat, needed);
+    return *chat;
 }
 
-void messenger::check_access(const bot& b, const chat& c, access a) const
+void messenger::check_access(const bot& bot, const chat& chat, access needed) const
 {
-    const auto is = member_of(c, b.id);
-    if (c.kind == chat_kind::private_chat) {
-        if (a == access::read)
+    const auto is = member_of(chat, bot.id);
+    if (chat.kind == chat_kind::private_chat) {
+        if (needed == access::read)
             return;
-        if (accounts_.at(c.id).is_deactivated)
+        if (accounts_.at(chat.id).is_deactivated)
             throw forbidden("user is deactivated");
         if (is.status == member_status::kicked)
             throw forbidden("bot was blocked by the user");
-        if (c.is_unstarted && !has_recent_join_request(c.id, b))
+        if (chat.is_unstarted && !has_recent_join_request(chat.id, bot))
             throw forbidden("bot can't initiate conversation with a user");
         return;
     }
-    if (c.username.empty() && !c.members.contains(b.id))
+    if (chat.username.empty() && !chat.members.contains(bot.id))
         throw bad_request("chat not found");
-    if (c.upgraded_to != 0 && a == access::write) {
+    if (chat.upgraded_to != 0 && needed == access::write) {
         auto moved = bad_request("group chat was upgraded to a supergroup chat");
-        moved.migrate_to = c.upgraded_to;
+        moved.migrate_to = chat.upgraded_to;
         throw moved;
     }
-    const auto kind = std::string(to_string(c.kind)) + " chat";
+    const auto kind = std::string(to_string(chat.kind)) + " chat";
     if (is.status == member_status::kicked)
         throw forbidden("bot was kicked from the " + kind);
-    if (is.status == member_status::left && (a == access::write || c.username.empty()))
+    if (is.status == member_status::left && (needed == access::write || chat.username.empty()))
         throw forbidden("bot is not a member of the " + kind);
 }
 
-const message& messenger::send_bot_message(bot& b, chat& to, draft d)
+const message& messenger::send_bot_message(bot& bot, chat& to, draft outgoing)
 {
-    if (to.kind == chat_kind::channel && !member_of(to, b.id).has_right("post_messages"))
+    if (to.kind == chat_kind::channel && !member_of(to, bot.id).has_right("post_messages"))
         throw bad_request("need administrator rights in the channel chat");
-    message m;
-    m.from = b.id;
-    m.preview = std::move(d.preview);
-    m.text = prepare_message_text(std::move(d.text), d.file || d.invoice);
-    m.file = std::move(d.file);
-    m.invoice = std::move(d.invoice);
-    if (m.invoice && d.markup.buttons.empty())
-        d.markup.buttons = {{{"Pay ⭐️" + std::to_string(m.invoice->stars), "pay", "", ""}}};
-    validate_markup(
-        d.markup, to.kind == chat_kind::private_chat, settings_.telegram_local, m.invoice != nullptr);
-    m.buttons = std::move(d.markup.buttons);
-    const bool has_original = d.reply_to != 0 && to.find_message(d.reply_to) != nullptr;
-    if (d.reply_to != 0 && !has_original && !d.may_lack_reply)
+    message message;
+    message.from = bot.id;
+    message.preview = std::move(outgoing.preview);
+    message.text = prepare_message_text(std::move(outgoing.text), outgoing.file || outgoing.invoice);
+    message.file = std::move(outgoing.file);
+    message.invoice = std::move(outgoing.invoice);
+    if (message.invoice && outgoing.markup.buttons.empty())
+        outgoing.markup.buttons = {{{"Pay ⭐️" + std::to_string(message.invoice->stars), "pay", "", ""}}};
+    validate_markup(outgoing.markup, to.kind == chat_kind::private_chat, settings_.telegram_local,
+        message.invoice != nullptr);
+    message.buttons = std::move(outgoing.markup.buttons);
+    const bool has_original = outgoing.reply_to != 0 && to.find_message(outgoing.reply_to) != nullptr;
+    if (outgoing.reply_to != 0 && !has_original && !outgoing.may_lack_reply)
         throw bad_request("message to be replied not found");
-    m.reply_to = has_original ? d.reply_to : 0;
-    enforce_rate_limit(b, to);
+    message.reply_to = has_original ? outgoing.reply_to : 0;
+    enforce_rate_limit(bot, to);
 
-    if (d.markup.keyboard)
-        to.keyboard = std::move(d.markup.keyboard);
-    else if (d.markup.removes_keyboard)
+    if (outgoing.markup.keyboard)
+        to.keyboard = std::move(outgoing.markup.keyboard);
+    else if (outgoing.markup.removes_keyboard)
         to.keyboard.reset();
     to.action.clear();
-    const auto& sent = add_message(to, &b, std::move(m));
+    const auto& sent = add_message(to, &bot, std::move(message));
     record_in_ledger(
-        bot_action::sent, b, to.id, sent.id, sent.invoice ? sent.invoice->title : sent.text.plain);
+        bot_action::sent, bot, to.id, sent.id, sent.invoice ? sent.invoice->title : sent.text.plain);
     return sent;
 }
 
-const message& messenger::edit_bot_message(bot& b, chat& in, std::int32_t id, std::optional<telegram::text> t,
-    const markup& m, const link_preview& preview)
+const message& messenger::edit_bot_message(bot& bot, chat& in, std::int32_t id,
+    std::optional<telegram::text> new_text, const markup& buttons, const link_preview& preview)
 {
     auto* const old = in.find_message(id);
     if (old == nullptr)
         throw bad_request("message to edit not found");
-    if (!can_modify_message(member_of(in, b.id), b, *old, old->is_channel_post ? "edit_messages" : ""))
+    if (!can_modify_message(member_of(in, bot.id), bot, *old, old->is_channel_post ? "edit_messages" : ""))
         throw bad_request("message can't be edited");
-    if (t && old->file)
+    if (new_text && old->file)
         throw bad_request("there is no text in the message to edit");
-    if (m.keyboard || m.removes_keyboard)
+    if (buttons.keyboard || buttons.removes_keyboard)
         throw bad_request("inline keyboard expected");
-    validate_markup(m, in.kind == chat_kind::private_chat, settings_.telegram_local);
-    const auto changed_text = t ? prepare_message_text(std::move(*t), false) : old->text;
-    const auto changed_preview = t ? preview : old->preview;
-    if (changed_text == old->text && m.buttons == old->buttons && changed_preview == old->preview)
+    validate_markup(buttons, in.kind == chat_kind::private_chat, settings_.telegram_local);
+    const auto changed_text = new_text ? prepare_message_text(std::move(*new_text), false) : old->text;
+    const auto changed_preview = new_text ? preview : old->preview;
+    if (changed_text == old->text && buttons.buttons == old->buttons && changed_preview == old->preview)
         throw bad_request(
             "message is not modified: specified new message content and reply markup are exactly "
             "the same as a current content and reply markup of the message");
-    enforce_rate_limit(b, in);
+    enforce_rate_limit(bot, in);
 
     old->text = changed_text;
-    old->buttons = m.buttons;
+    old->buttons = buttons.buttons;
     old->preview = changed_preview;
     old->edited_at = now();
     notify_chat_changed(in);
-    record_in_ledger(bot_action::edited, b, in.id, id, old->text.plain);
+    record_in_ledger(bot_action::edited, bot, in.id, id, old->text.plain);
     return *old;
 }
 
-void messenger::delete_bot_message(bot& b, chat& in, std::int32_t id)
+void messenger::delete_bot_message(bot& bot, chat& in, std::int32_t id)
 {
-    auto* const m = in.find_message(id);
-    if (m == nullptr)
+    auto* const message = in.find_message(id);
+    if (message == nullptr)
         throw bad_request("message to delete not found");
     const bool may = in.kind == chat_kind::private_chat ||
-                     can_modify_message(member_of(in, b.id), b, *m, "delete_messages");
-    if (!may || now() >= m->at + delete_window)
+                     can_modify_message(member_of(in, bot.id), bot, *message, "delete_messages");
+    if (!may || now() >= message->at + delete_window)
         throw bad_request("message can't be deleted");
     erase_message(in, id);
-    record_in_ledger(bot_action::deleted, b, in.id, id, "");
+    record_in_ledger(bot_action::deleted, bot, in.id, id, "");
 }
 
 void messenger::answer_callback(
-    bot& b, const std::string& press_id, std::string text, std::string url, bool is_alert)
+    bot& bot, const std::string& press_id, std::string text, std::string url, bool is_alert)
 {
     const auto at = presses_.find(press_id);
     const auto timeout = std::chrono::seconds(settings_.telegram_callback_seconds);
-    if (at == presses_.end() || at->second.bot != b.id || now() >= at->second.at + timeout)
+    if (at == presses_.end() || at->second.bot != bot.id || now() >= at->second.at + timeout)
         throw bad_request("query is too old and response timeout expired or query ID is invalid");
     if (measure_text(text)->code_points > max_answer_length)
         throw bad_request("MESSAGE_TOO_LONG");
     if (!url.empty() && !url.starts_with("https://t.me/") && !url.starts_with("t.me/"))
         throw bad_request("URL_INVALID");
-    auto& p = at->second;
-    p.answered_at = now();
-    p.text = std::move(text);
-    p.url = std::move(url);
-    p.is_alert = is_alert;
-    record_in_ledger(bot_action::answered, b, p.person, 0, p.text);
-    if (auto* const c = find_chat(p.person, b))
+    auto& press = at->second;
+    press.answered_at = now();
+    press.text = std::move(text);
+    press.url = std::move(url);
+    press.is_alert = is_alert;
+    record_in_ledger(bot_action::answered, bot, press.person, 0, press.text);
+    if (auto* const c = find_chat(press.person, bot))
         notify_chat_changed(*c);
 }
 
@@ -167,21 +168,21 @@ void messenger::show_chat_action(chat& in, std::string action)
     notify_chat_changed(in);
 }
 
-void messenger::profile_changed(bot& b)
+void messenger::profile_changed(bot& bot)
 {
-    ++b.changes;
+    ++bot.changes;
     if (on_change)
         on_change();
 }
 
-std::shared_ptr<const file> messenger::store_file(telegram::file f)
+std::shared_ptr<const file> messenger::store_file(telegram::file upload)
 {
     // An image sent to thousands of people is stored once.
-    f.unique_id = base::to_hex(base::sha256(f.name + '\n' + f.bytes)).substr(0, 20);
-    f.id = "SBX" + f.unique_id;
-    auto& kept = files_[f.id];
+    upload.unique_id = base::to_hex(base::sha256(upload.name + '\n' + upload.bytes)).substr(0, 20);
+    upload.id = "SBX" + upload.unique_id;
+    auto& kept = files_[upload.id];
     if (!kept)
-        kept = std::make_shared<const file>(std::move(f));
+        kept = std::make_shared<const file>(std::move(upload));
     return kept;
 }
 

@@ -51,10 +51,11 @@ chat* messenger::find_chat_by_link(const std::string& url)
     return find_group("@" + url.substr(url.rfind('/') + 1));
 }
 
-member messenger::member_of(const chat& c, std::int64_t who) const
+member messenger::member_of(const chat& chat, std::int64_t who) const
 {
-    const auto at = c.members.find(who);
-    return at == c.members.end() || (at->second.until && *at->second.until <= now()) ? member() : at->second;
+    const auto at = chat.members.find(who);
+    return at == chat.members.end() || (at->second.until && *at->second.until <= now()) ? member()
+                                                                                        : at->second;
 }
 
 chat& messenger::add_chat(chat_kind kind, std::string title, std::int64_t owner, std::int64_t id)
@@ -63,16 +64,16 @@ chat& messenger::add_chat(chat_kind kind, std::string title, std::int64_t owner,
         id = kind == chat_kind::group ? first_group : first_supergroup;
     while (groups_.contains(id))
         --id;
-    auto& c = groups_[id];
-    c.id = id;
-    c.kind = kind;
-    c.title = std::move(title);
-    c.instance = new_id();
-    c.owner = owner;
+    auto& chat = groups_[id];
+    chat.id = id;
+    chat.kind = kind;
+    chat.title = std::move(title);
+    chat.instance = new_id();
+    chat.owner = owner;
     if (owner != 0)
-        c.members[owner] = {member_status::creator};
-    notify_chat_changed(c);
-    return c;
+        chat.members[owner] = {member_status::creator};
+    notify_chat_changed(chat);
+    return chat;
 }
 
 void messenger::set_member(chat& in, std::int64_t who, member is, std::int64_t by)
@@ -88,93 +89,93 @@ void messenger::set_member(chat& in, std::int64_t who, member is, std::int64_t b
     member_update change{in.id, by, who, now(), was, is};
     if (const auto* const link = was.is_in_chat() ? nullptr : in.find_link(is.link))
         change.link = *link;
-    for (auto& [id, b] : bots_) {
+    for (auto& [id, bot] : bots_) {
         change.is_about_bot = id == who;
         if (change.is_about_bot || member_of(in, id).is_administrator())
-            enqueue_update(b, change);
+            enqueue_update(bot, change);
     }
     notify_chat_changed(in);
     const bool is_group = in.kind == chat_kind::group || in.kind == chat_kind::supergroup;
     if (is_group && is.is_in_chat() && !was.is_in_chat()) {
-        message m;
-        m.from = change.link ? who : by;
-        m.new_member = who;
-        add_message(in, nullptr, std::move(m));
+        message message;
+        message.from = change.link ? who : by;
+        message.new_member = who;
+        add_message(in, nullptr, std::move(message));
     }
 }
 
-void messenger::rename_chat(chat& c, std::string title)
+void messenger::rename_chat(chat& chat, std::string title)
 {
-    message m;
-    m.from = c.owner;
-    m.new_title = c.title = std::move(title);
-    add_message(c, nullptr, std::move(m));
+    message message;
+    message.from = chat.owner;
+    message.new_title = chat.title = std::move(title);
+    add_message(chat, nullptr, std::move(message));
 }
 
 chat& messenger::upgrade_to_supergroup(chat& group, const account& by)
 {
-    auto& c = add_chat(chat_kind::supergroup, group.title, group.owner);
-    c.members = group.members;
-    c.links = std::exchange(group.links, {});
-    c.requests = std::exchange(group.requests, {});
+    auto& supergroup = add_chat(chat_kind::supergroup, group.title, group.owner);
+    supergroup.members = group.members;
+    supergroup.links = std::exchange(group.links, {});
+    supergroup.requests = std::exchange(group.requests, {});
     // A bot is notified that it is in the new chat before it learns which group that was.
     for (auto& [id, b] : bots_)
-        if (const auto is = member_of(c, id); is.is_in_chat())
-            enqueue_update(b, member_update{c.id, by.id, id, now(), {}, is, true});
+        if (const auto is = member_of(supergroup, id); is.is_in_chat())
+            enqueue_update(b, member_update{supergroup.id, by.id, id, now(), {}, is, true});
     message gone;
     gone.from = by.id;
-    gone.migrate_to = c.id;
+    gone.migrate_to = supergroup.id;
     add_message(group, nullptr, std::move(gone));
-    group.upgraded_to = c.id;
+    group.upgraded_to = supergroup.id;
     message come;
     come.from = by.id;
     come.migrate_from = group.id;
-    add_message(c, nullptr, std::move(come));
-    return c;
+    add_message(supergroup, nullptr, std::move(come));
+    return supergroup;
 }
 
-std::string_view messenger::join_by_link(chat& c, const account& person, const std::string& url)
+std::string_view messenger::join_by_link(chat& chat, const account& person, const std::string& url)
 {
-    const auto was = member_of(c, person.id);
+    const auto was = member_of(chat, person.id);
     if (was.is_in_chat())
         return "member";
-    const auto* const known = c.find_link(url);
+    const auto* const known = chat.find_link(url);
     const auto link = known == nullptr ? invite_link() : *known; // a public chat needs no link
     const auto is_used_up = link.member_limit > 0 &&
-                            std::ranges::count(c.members, link.url,
+                            std::ranges::count(chat.members, link.url,
                                 [](const auto& entry) { return entry.second.link; }) >= link.member_limit;
     if (was.status == member_status::kicked || link.is_revoked || is_used_up ||
         (link.expires_at && *link.expires_at <= now()))
         return "expired";
     if (!link.creates_join_request) {
-        set_member(c, person.id, {.status = member_status::member, .link = link.url}, person.id);
+        set_member(chat, person.id, {.status = member_status::member, .link = link.url}, person.id);
         return "member";
     }
-    const auto& request = c.requests[person.id] = {c.id, person.id, now(), link};
-    for (auto& [id, b] : bots_) {
-        if (!member_of(c, id).has_right("invite_users"))
+    const auto& request = chat.requests[person.id] = {chat.id, person.id, now(), link};
+    for (auto& [id, bot] : bots_) {
+        if (!member_of(chat, id).has_right("invite_users"))
             continue;
-        auto& own = ensure_private_chat(person, b);
+        auto& own = ensure_private_chat(person, bot);
         own.is_unstarted = own.is_unstarted || own.messages.empty();
-        enqueue_update(b, request);
+        enqueue_update(bot, request);
     }
-    notify_chat_changed(c);
+    notify_chat_changed(chat);
     return "requested";
 }
 
-bool messenger::has_recent_join_request(std::int64_t person, const bot& b) const
+bool messenger::has_recent_join_request(std::int64_t person, const bot& bot) const
 {
     return std::ranges::any_of(groups_, [&](const auto& entry) {
         const auto at = entry.second.requests.find(person);
         return at != entry.second.requests.end() && now() < at->second.at + requester_contact_window &&
-               member_of(entry.second, b.id).has_right("invite_users");
+               member_of(entry.second, bot.id).has_right("invite_users");
     });
 }
 
-bool messenger::shares_group(std::int64_t person, const bot& b) const
+bool messenger::shares_group(std::int64_t person, const bot& bot) const
 {
     return std::ranges::any_of(groups_, [&](const auto& entry) {
-        return member_of(entry.second, b.id).is_in_chat() && member_of(entry.second, person).is_in_chat();
+        return member_of(entry.second, bot.id).is_in_chat() && member_of(entry.second, person).is_in_chat();
     });
 }
 
@@ -217,38 +218,38 @@ const invite_link& messenger::revoke_link(chat& of, std::int64_t by, const std::
     return *link;
 }
 
-void messenger::check_removable(const bot& b, const chat& from, std::int64_t person) const
+void messenger::check_removable(const bot& bot, const chat& from, std::int64_t person) const
 {
     if (person == from.owner)
         throw bad_request("can't remove chat owner");
-    if (!member_of(from, b.id).has_right("restrict_members"))
+    if (!member_of(from, bot.id).has_right("restrict_members"))
         throw bad_request("not enough rights to restrict/unrestrict chat member");
     if (member_of(from, person).is_administrator())
         throw bad_request("user is an administrator of the chat");
 }
 
-void messenger::ban(bot& b, chat& from, std::int64_t person, base::time_point until)
+void messenger::ban(bot& bot, chat& from, std::int64_t person, base::time_point until)
 {
-    check_removable(b, from, person);
+    check_removable(bot, from, person);
     if (from.kind == chat_kind::group) { // it keeps no list of banned people
         if (!member_of(from, person).is_in_chat())
             throw bad_request("USER_NOT_PARTICIPANT");
-        return set_member(from, person, {}, b.id);
+        return set_member(from, person, {}, bot.id);
     }
     member banned{member_status::kicked};
     if (until >= now() + min_ban_duration && until <= now() + max_ban_duration)
         banned.until = until;
-    set_member(from, person, std::move(banned), b.id);
+    set_member(from, person, std::move(banned), bot.id);
 }
 
-void messenger::unban(bot& b, chat& in, std::int64_t person, bool only_if_banned)
+void messenger::unban(bot& bot, chat& in, std::int64_t person, bool only_if_banned)
 {
     if (in.kind == chat_kind::group)
         throw bad_request("method is available only in supergroup and channel chats");
     if (only_if_banned && member_of(in, person).status != member_status::kicked)
         return;
-    check_removable(b, in, person);
-    set_member(in, person, {}, b.id);
+    check_removable(bot, in, person);
+    set_member(in, person, {}, bot.id);
 }
 
 } // namespace coursegate::sandbox::telegram

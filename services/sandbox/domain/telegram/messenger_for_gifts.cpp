@@ -11,13 +11,13 @@ namespace {
 
 constexpr int max_gift_text_length = 128; // characters
 
-void check_stock(const gift& g, const bot& b)
+void check_stock(const gift& gift, const bot& bot)
 {
-    if (!g.hidden_as.empty())
+    if (!gift.hidden_as.empty())
         throw bad_request("STARGIFT_INVALID");
-    if (g.total > 0 && g.remaining == 0)
+    if (gift.total > 0 && gift.remaining == 0)
         throw bad_request("STARGIFT_USAGE_LIMITED");
-    if (g.per_user_limit > 0 && g.remaining_for(b.id) <= 0)
+    if (gift.per_user_limit > 0 && gift.remaining_for(bot.id) <= 0)
         throw bad_request("STARGIFT_USER_USAGE_LIMITED");
 }
 
@@ -42,10 +42,10 @@ std::vector<gift> default_gifts()
         {"5170521118301225164", "💎", 100}, {"5922558454332916696", "🎓", 50, 25, 5000, 1204}};
 }
 
-void messenger::check_gift_receiver(bot& b, const bought_gift& order)
+void messenger::check_gift_receiver(bot& bot, const bought_gift& order)
 {
     if (order.receiver < 0) {
-        if (!member_of(*find_group(order.receiver), b.id).is_in_chat())
+        if (!member_of(*find_group(order.receiver), bot.id).is_in_chat())
             throw forbidden("bot is not a member of the channel chat");
         if (order.gift.total > 0)
             throw bad_request("STARGIFT_PEER_INVALID");
@@ -54,7 +54,7 @@ void messenger::check_gift_receiver(bot& b, const bought_gift& order)
     const auto* const person = find_account(order.receiver);
     if (person == nullptr || person->is_bot || person->is_deactivated)
         throw bad_request("user not found");
-    if (find_chat(person->id, b) == nullptr && !shares_group(person->id, b))
+    if (find_chat(person->id, bot) == nullptr && !shares_group(person->id, bot))
         throw bad_request("Have no access to the gift receiver");
     if (person->gifts == "declined")
         throw bad_request("USER_DISALLOWED_STARGIFTS");
@@ -62,35 +62,35 @@ void messenger::check_gift_receiver(bot& b, const bought_gift& order)
         throw bad_request("USER_GIFT_UNAVAILABLE");
 }
 
-void messenger::send_gift(bot& b, const std::string& gift_id, bought_gift order)
+void messenger::send_gift(bot& bot, const std::string& gift_id, bought_gift order)
 {
     const auto offered = std::ranges::find(gifts, gift_id, &gift::id);
     if (offered == gifts.end())
         throw bad_request("STARGIFT_INVALID");
     order.gift = *offered;
     order.gift.stars = offered->stars_at_purchase.value_or(offered->stars);
-    check_gift_receiver(b, order);
-    check_stock(*offered, b);
+    check_gift_receiver(bot, order);
+    check_stock(*offered, bot);
     if (measure_text(order.text.plain)->code_points > max_gift_text_length)
         throw bad_request("MESSAGE_TOO_LONG");
     if (order.pays_for_upgrade && offered->upgrade_stars == 0)
         throw bad_request("STARGIFT_UPGRADE_UNAVAILABLE");
-    if (b.balance() < order.stars())
+    if (bot.balance() < order.stars())
         throw bad_request("BALANCE_TOO_LOW");
 
     offered->stars = order.gift.stars;
     offered->stars_at_purchase.reset();
     offered->remaining -= offered->total > 0 ? 1 : 0;
-    ++offered->bought[b.id];
+    ++offered->bought[bot.id];
     order.transaction = "stx" + base::to_hex(base::random_bytes(16));
     const auto bought = std::make_shared<const bought_gift>(std::move(order));
-    b.stars.push_back({{}, bought->receiver, now(), bought});
+    bot.stars.push_back({{}, bought->receiver, now(), bought});
     if (bought->receiver < 0)
         return;
-    message m;
-    m.from = b.id;
-    m.gift = bought;
-    add_message(ensure_private_chat(accounts_.at(bought->receiver), b), &b, std::move(m));
+    message message;
+    message.from = bot.id;
+    message.gift = bought;
+    add_message(ensure_private_chat(accounts_.at(bought->receiver), bot), &bot, std::move(message));
 }
 
 } // namespace coursegate::sandbox::telegram

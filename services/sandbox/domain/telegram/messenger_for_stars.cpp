@@ -35,18 +35,18 @@ std::int64_t bot::balance() const
     return out;
 }
 
-std::shared_ptr<const invoice> messenger::store_invoice(bot& b, telegram::invoice i)
+std::shared_ptr<const invoice> messenger::store_invoice(bot& bot, telegram::invoice invoice)
 {
-    if (!has_valid_length(i.title, max_title_length) ||
-        !has_valid_length(i.description, max_description_length))
+    if (!has_valid_length(invoice.title, max_title_length) ||
+        !has_valid_length(invoice.description, max_description_length))
         throw bad_request("STARS_INVOICE_INVALID");
-    if (i.payload.empty() || i.payload.size() > max_payload_bytes)
+    if (invoice.payload.empty() || invoice.payload.size() > max_payload_bytes)
         throw bad_request("INVOICE_PAYLOAD_INVALID");
-    if (i.stars < 1 || (i.is_subscription && i.stars > max_subscription_price))
+    if (invoice.stars < 1 || (invoice.is_subscription && invoice.stars > max_subscription_price))
         throw bad_request("CURRENCY_TOTAL_AMOUNT_INVALID");
-    i.bot = b.id;
-    i.slug = base::to_hex(base::random_bytes(12));
-    auto kept = std::make_shared<const telegram::invoice>(std::move(i));
+    invoice.bot = bot.id;
+    invoice.slug = base::to_hex(base::random_bytes(12));
+    auto kept = std::make_shared<const telegram::invoice>(std::move(invoice));
     invoices_.emplace(kept->slug, kept);
     return kept;
 }
@@ -55,101 +55,106 @@ const checkout& messenger::start_checkout(
     const account& person, const std::shared_ptr<const telegram::invoice>& what)
 {
     const auto id = new_id();
-    auto& c = checkouts_[id];
-    c.id = id;
-    c.person = person.id;
-    c.invoice = what;
-    c.at = now();
-    update u;
-    u.what = pre_checkout_query{id, person.id, what};
-    u.expires_at = now() + checkout_update_ttl;
-    enqueue_update(bots_.at(what->bot), std::move(u));
-    return c;
+    auto& checkout = checkouts_[id];
+    checkout.id = id;
+    checkout.person = person.id;
+    checkout.invoice = what;
+    checkout.at = now();
+    update update;
+    update.what = pre_checkout_query{id, person.id, what};
+    update.expires_at = now() + checkout_update_ttl;
+    enqueue_update(bots_.at(what->bot), std::move(update));
+    return checkout;
 }
 
 // A late answer is rejected, and nothing is paid.
-void messenger::answer_checkout(bot& b, const std::string& id, bool is_agreed, std::string error)
+void messenger::answer_checkout(bot& bot, const std::string& id, bool is_agreed, std::string error)
 {
     const auto at = checkouts_.find(id);
-    if (at == checkouts_.end() || at->second.invoice->bot != b.id ||
+    if (at == checkouts_.end() || at->second.invoice->bot != bot.id ||
         at->second.state != checkout_state::pending || now() >= at->second.at + checkout_timeout)
         throw bad_request("query is too old and response timeout expired or query ID is invalid");
     if (!is_agreed && error.empty())
         throw bad_request("error message must be non-empty");
-    auto& c = at->second;
-    c.answered_at = now();
-    c.error = is_agreed ? "" : std::move(error);
-    c.state = is_agreed ? checkout_state::paid : checkout_state::refused;
+    auto& checkout = at->second;
+    checkout.answered_at = now();
+    checkout.error = is_agreed ? "" : std::move(error);
+    checkout.state = is_agreed ? checkout_state::paid : checkout_state::refused;
     if (!is_agreed)
         return;
-    const telegram::receipt paid{c.invoice, new_charge_id(), false, false, now() + subscription_period};
-    if (c.invoice->is_subscription)
-        b.subscriptions.push_back({c.invoice, c.person, paid.charge, paid.expires_at});
-    write_receipt(b, c.person, paid);
+    const telegram::receipt paid{
+        checkout.invoice, new_charge_id(), false, false, now() + subscription_period};
+    if (checkout.invoice->is_subscription)
+        bot.subscriptions.push_back({checkout.invoice, checkout.person, paid.charge, paid.expires_at});
+    write_receipt(bot, checkout.person, paid);
 }
 
 // Only the first charge names a subscription (core.telegram.org/method/payments.botCancelStarsSubscription).
-void messenger::cancel_subscription(bot& b, std::int64_t person, const std::string& first_charge)
+void messenger::cancel_subscription(bot& bot, std::int64_t person, const std::string& first_charge)
 {
-    const auto s = std::ranges::find(b.subscriptions, first_charge, &star_subscription::first_charge);
-    if (s == b.subscriptions.end())
+    const auto subscription =
+        std::ranges::find(bot.subscriptions, first_charge, &star_subscription::first_charge);
+    if (subscription == bot.subscriptions.end())
         throw bad_request("CHARGE_ID_INVALID");
-    if (s->person != person)
+    if (subscription->person != person)
         throw bad_request("USER_ID_INVALID");
-    s->state = subscription_state::bot_canceled;
+    subscription->state = subscription_state::bot_canceled;
 }
 
 void messenger::cancel_own_subscriptions(const account& person)
 {
-    for (auto& [id, b] : bots_)
-        for (auto& s : b.subscriptions)
-            if (s.person == person.id && s.state == subscription_state::active) {
-                s.state = subscription_state::canceled;
-                enqueue_update(b, subscription_update{s.person, s.invoice->payload, s.state});
+    for (auto& [id, bot] : bots_)
+        for (auto& subscription : bot.subscriptions)
+            if (subscription.person == person.id && subscription.state == subscription_state::active) {
+                subscription.state = subscription_state::canceled;
+                enqueue_update(bot, subscription_update{subscription.person, subscription.invoice->payload,
+                                        subscription.state});
             }
 }
 
 void messenger::renew_subscriptions(const std::vector<std::int64_t>& without_stars)
 {
-    for (auto& [id, b] : bots_)
-        for (auto& s : b.subscriptions) {
-            if (s.state != subscription_state::active || s.expires_at > now())
+    for (auto& [id, bot] : bots_)
+        for (auto& subscription : bot.subscriptions) {
+            if (subscription.state != subscription_state::active || subscription.expires_at > now())
                 continue;
-            if (std::ranges::count(without_stars, s.person) > 0) {
-                s.state = subscription_state::failed;
-                enqueue_update(b, subscription_update{s.person, s.invoice->payload, s.state});
+            if (std::ranges::count(without_stars, subscription.person) > 0) {
+                subscription.state = subscription_state::failed;
+                enqueue_update(bot, subscription_update{subscription.person, subscription.invoice->payload,
+                                        subscription.state});
                 continue;
             }
-            s.expires_at = now() + subscription_period;
-            write_receipt(b, s.person, {s.invoice, new_charge_id(), false, true, s.expires_at});
+            subscription.expires_at = now() + subscription_period;
+            write_receipt(bot, subscription.person,
+                {subscription.invoice, new_charge_id(), false, true, subscription.expires_at});
         }
 }
 
-void messenger::refund_stars(bot& b, std::int64_t person, const std::string& charge)
+void messenger::refund_stars(bot& bot, std::int64_t person, const std::string& charge)
 {
     if (charge.empty())
         throw bad_request("CHARGE_ID_EMPTY");
     const auto has_charge = [&](const star_transaction& t) { return t.what.charge == charge; };
-    const auto paid = std::ranges::find_if(b.stars, has_charge);
-    if (paid == b.stars.end())
+    const auto paid = std::ranges::find_if(bot.stars, has_charge);
+    if (paid == bot.stars.end())
         throw bad_request("CHARGE_ID_INVALID");
     if (paid->person != person)
         throw bad_request("USER_ID_INVALID");
-    if (std::ranges::count_if(b.stars, has_charge) > 1)
+    if (std::ranges::count_if(bot.stars, has_charge) > 1)
         throw bad_request("CHARGE_ALREADY_REFUNDED");
     auto back = paid->what;
     back.is_refund = true;
-    write_receipt(b, person, std::move(back));
+    write_receipt(bot, person, std::move(back));
 }
 
 // Records the receipt in the bot's transactions and in the chat, from where the bot gets it as an update.
-void messenger::write_receipt(bot& b, std::int64_t person, telegram::receipt r)
+void messenger::write_receipt(bot& bot, std::int64_t person, telegram::receipt receipt)
 {
-    b.stars.push_back({r, person, now()});
-    message m;
-    m.from = r.is_refund ? b.id : person;
-    m.receipt = std::move(r);
-    add_message(ensure_private_chat(accounts_.at(person), b), nullptr, std::move(m));
+    bot.stars.push_back({receipt, person, now()});
+    message message;
+    message.from = receipt.is_refund ? bot.id : person;
+    message.receipt = std::move(receipt);
+    add_message(ensure_private_chat(accounts_.at(person), bot), nullptr, std::move(message));
 }
 
 std::shared_ptr<const invoice> messenger::find_invoice(const std::string& slug) const

@@ -21,7 +21,7 @@ double token_bucket::seconds_until_token(base::time_point now, double per_second
 }
 
 rate_limiter::verdict rate_limiter::try_acquire(
-    std::int64_t bot, std::int64_t chat, bool is_group, base::time_point now, const limit_settings& s)
+    std::int64_t bot, std::int64_t chat, bool is_group, base::time_point now, const limit_settings& limits)
 {
     struct bucket_rule
     {
@@ -29,22 +29,22 @@ rate_limiter::verdict rate_limiter::try_acquire(
         double per_second, burst;
     };
     auto& to_chat = chats_[{bot, chat}];
-    const double scale = s.time_scale;
-    const std::array gates{bucket_rule{bots_[bot], s.per_second * scale, double(s.per_second)},
-        bucket_rule{to_chat.second, s.chat_per_second * scale, double(s.chat_burst)},
-        bucket_rule{
-            to_chat.minute, is_group ? s.group_per_minute * scale / 60 : 0, double(s.group_per_minute)}};
+    const double scale = limits.time_scale;
+    const std::array gates{bucket_rule{bots_[bot], limits.per_second * scale, double(limits.per_second)},
+        bucket_rule{to_chat.second, limits.chat_per_second * scale, double(limits.chat_burst)},
+        bucket_rule{to_chat.minute, is_group ? limits.group_per_minute * scale / 60 : 0,
+            double(limits.group_per_minute)}};
 
     verdict out;
-    for (const auto& g : gates) {
-        if (g.per_second <= 0)
+    for (const auto& gate : gates) {
+        if (gate.per_second <= 0)
             continue;
-        const auto wait = g.what.seconds_until_token(now, g.per_second, g.burst);
+        const auto wait = gate.what.seconds_until_token(now, gate.per_second, gate.burst);
         if (wait <= 0)
             continue;
-        out.is_early_retry = out.is_early_retry || g.what.is_blocked(now);
+        out.is_early_retry = out.is_early_retry || gate.what.is_blocked(now);
         out.retry_after = std::max(out.retry_after, static_cast<int>(std::ceil(wait)));
-        g.what.block_until(
+        gate.what.block_until(
             now + std::chrono::duration_cast<base::duration>(std::chrono::duration<double>(wait)));
     }
     if (out.retry_after == 0)

@@ -43,15 +43,15 @@ public:
         bool is_early_retry = false; // retried before its retry_after had passed
     };
     // One message from the bot to the chat.
-    verdict try_acquire(
-        std::int64_t bot, std::int64_t chat, bool is_group, base::time_point now, const limit_settings& s);
+    verdict try_acquire(std::int64_t bot, std::int64_t chat, bool is_group, base::time_point now,
+        const limit_settings& limits);
 
 private:
     struct pair_hash
     {
-        std::size_t operator()(const std::pair<std::int64_t, std::int64_t>& p) const
+        std::size_t operator()(const std::pair<std::int64_t, std::int64_t>& key) const
         {
-            return std::hash<std::int64_t>()(p.first * 1'000'003 + p.second);
+            return std::hash<std::int64_t>()(key.first * 1'000'003 + key.second);
         }
     };
     struct chat_buckets

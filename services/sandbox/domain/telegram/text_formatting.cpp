@@ -83,7 +83,7 @@ public:
             throw parse_error(
                 "Text contains invalid Unicode characters after decoding HTML entities, check for "
                 "unmatched surrogate code units");
-        std::erase_if(out_.entities, [](const entity& e) { return e.length == 0; });
+        std::erase_if(out_.entities, [](const entity& entity) { return entity.length == 0; });
         return std::move(out_);
     }
 
@@ -148,41 +148,41 @@ private:
 
     void parse_start_tag(std::size_t begin)
     {
-        tag t;
-        t.name = base::to_lower(read_until(">"));
+        tag element;
+        element.name = base::to_lower(read_until(">"));
         if (at_ >= in_.size())
             throw parse_error("Unclosed start tag" + byte_offset_suffix(begin));
         static constexpr std::array known{"a", "b", "strong", "i", "em", "s", "strike", "del", "u", "ins",
             "tg-spoiler", "tg-emoji", "tg-time", "span", "pre", "code", "blockquote"};
-        if (std::ranges::find(known, t.name) == known.end())
-            throw parse_error("Unsupported start tag \"" + t.name + '"' + byte_offset_suffix(begin));
+        if (std::ranges::find(known, element.name) == known.end())
+            throw parse_error("Unsupported start tag \"" + element.name + '"' + byte_offset_suffix(begin));
         for (skip_spaces(); peek() != '>'; skip_spaces())
-            read_attribute(t, begin);
+            read_attribute(element, begin);
         ++at_;
-        if (t.name == "span" && t.argument != "tg-spoiler")
+        if (element.name == "span" && element.argument != "tg-spoiler")
             throw parse_error("Tag \"span\" must have class \"tg-spoiler\"" + byte_offset_suffix(begin));
-        t.entity = out_.entities.size();
-        t.from = out_.plain.size();
+        element.entity = out_.entities.size();
+        element.from = out_.plain.size();
         entity kept;
         kept.offset = utf16_length(out_.plain);
         out_.entities.push_back(std::move(kept));
-        open_.push_back(std::move(t));
+        open_.push_back(std::move(element));
     }
 
-    void read_attribute(tag& t, std::size_t begin)
+    void read_attribute(tag& element, std::size_t begin)
     {
         const auto name = read_until("=>");
         if (name.empty())
             throw parse_error(
-                "Empty attribute name in the tag \"" + t.name + '"' + byte_offset_suffix(begin));
+                "Empty attribute name in the tag \"" + element.name + '"' + byte_offset_suffix(begin));
         skip_spaces();
-        if (t.name == "blockquote" && name == "expandable" && peek() != '=') {
-            t.argument = "expandable";
+        if (element.name == "blockquote" && name == "expandable" && peek() != '=') {
+            element.argument = "expandable";
             return;
         }
         if (peek() != '=')
-            throw parse_error("Expected equal sign in declaration of an attribute of the tag \"" + t.name +
-                              '"' + byte_offset_suffix(begin));
+            throw parse_error("Expected equal sign in declaration of an attribute of the tag \"" +
+                              element.name + '"' + byte_offset_suffix(begin));
         ++at_;
         skip_spaces();
         std::string value;
@@ -206,15 +206,15 @@ private:
             throw parse_error("Unclosed start tag" + byte_offset_suffix(begin));
 
         constexpr std::string_view language = "language-";
-        if ((t.name == "a" && name == "href") || (t.name == "tg-emoji" && name == "emoji-id") ||
-            (t.name == "tg-time" && name == "unix") || (t.name == "span" && name == "class"))
-            t.argument = std::move(value);
-        else if (t.name == "tg-time" && name == "format")
-            t.format = std::move(value);
-        else if (t.name == "code" && name == "class" && value.starts_with(language))
-            t.argument = value.substr(language.size());
-        else if (t.name == "blockquote" && name == "expandable")
-            t.argument = "expandable";
+        if ((element.name == "a" && name == "href") || (element.name == "tg-emoji" && name == "emoji-id") ||
+            (element.name == "tg-time" && name == "unix") || (element.name == "span" && name == "class"))
+            element.argument = std::move(value);
+        else if (element.name == "tg-time" && name == "format")
+            element.format = std::move(value);
+        else if (element.name == "code" && name == "class" && value.starts_with(language))
+            element.argument = value.substr(language.size());
+        else if (element.name == "blockquote" && name == "expandable")
+            element.argument = "expandable";
     }
 
     void parse_end_tag(std::size_t begin)
@@ -227,18 +227,18 @@ private:
         if (peek() != '>')
             throw parse_error("Unclosed end tag" + byte_offset_suffix(begin));
         ++at_;
-        auto t = std::move(open_.back());
+        auto element = std::move(open_.back());
         open_.pop_back();
-        if (!name.empty() && name != t.name)
-            throw parse_error("Unmatched end tag" + byte_offset_suffix(begin) + ", expected \"</" + t.name +
-                              ">\", found \"</" + name + ">\"");
-        auto& e = out_.entities[t.entity];
-        e.length = utf16_length(out_.plain) - e.offset;
-        if (e.length > 0)
-            close_tag_as_entity(t, e);
+        if (!name.empty() && name != element.name)
+            throw parse_error("Unmatched end tag" + byte_offset_suffix(begin) + ", expected \"</" +
+                              element.name + ">\", found \"</" + name + ">\"");
+        auto& entity = out_.entities[element.entity];
+        entity.length = utf16_length(out_.plain) - entity.offset;
+        if (entity.length > 0)
+            close_tag_as_entity(element, entity);
     }
 
-    void close_tag_as_entity(tag& t, entity& e)
+    void close_tag_as_entity(tag& element, entity& entity)
     {
         using pair = std::pair<std::string_view, std::string_view>;
         static constexpr std::array types{pair{"b", "bold"}, pair{"strong", "bold"}, pair{"i", "italic"},
@@ -246,40 +246,40 @@ private:
             pair{"s", "strikethrough"}, pair{"strike", "strikethrough"}, pair{"del", "strikethrough"},
             pair{"span", "spoiler"}, pair{"tg-spoiler", "spoiler"}, pair{"tg-emoji", "custom_emoji"},
             pair{"tg-time", "date_time"}, pair{"pre", "pre"}, pair{"code", "code"}};
-        const auto* const known = std::ranges::find(types, t.name, &pair::first);
+        const auto* const known = std::ranges::find(types, element.name, &pair::first);
         if (known != types.end())
-            e.type = known->second;
-        if (t.name == "blockquote")
-            e.type = t.argument.empty() ? "blockquote" : "expandable_blockquote";
-        if (t.name == "a") {
-            e.type = "text_link";
-            e.about = t.argument.empty() ? out_.plain.substr(t.from) : t.argument;
+            entity.type = known->second;
+        if (element.name == "blockquote")
+            entity.type = element.argument.empty() ? "blockquote" : "expandable_blockquote";
+        if (element.name == "a") {
+            entity.type = "text_link";
+            entity.about = element.argument.empty() ? out_.plain.substr(element.from) : element.argument;
             constexpr std::string_view person = "tg://user?id=";
-            if (e.about.starts_with(person)) {
-                e.type = "text_mention";
-                e.about.erase(0, person.size());
+            if (entity.about.starts_with(person)) {
+                entity.type = "text_mention";
+                entity.about.erase(0, person.size());
             }
-            else if (!is_link(e.about))
-                e.length = 0; // the text stays
+            else if (!is_link(entity.about))
+                entity.length = 0; // the text stays
         }
-        if (t.name == "tg-emoji" || t.name == "tg-time") {
+        if (element.name == "tg-emoji" || element.name == "tg-time") {
             std::int64_t id = 0;
-            const auto* const end = t.argument.data() + t.argument.size();
-            const auto [stop, ec] = std::from_chars(t.argument.data(), end, id);
+            const auto* const end = element.argument.data() + element.argument.size();
+            const auto [stop, ec] = std::from_chars(element.argument.data(), end, id);
             if (ec != std::errc{} || stop != end || id == 0)
-                throw parse_error(t.name == "tg-emoji" ? "Invalid custom emoji identifier specified"
-                                                       : "Invalid unix time specified");
-            e.about = t.argument;
-            e.format = t.format;
+                throw parse_error(element.name == "tg-emoji" ? "Invalid custom emoji identifier specified"
+                                                             : "Invalid unix time specified");
+            entity.about = element.argument;
+            entity.format = element.format;
         }
-        if (t.name == "code" && !open_.empty() && open_.back().name == "pre")
-            e.about = t.argument;
+        if (element.name == "code" && !open_.empty() && open_.back().name == "pre")
+            entity.about = element.argument;
         // <pre><code class="language-x">…</code></pre> is one entity, and nothing else is formatted inside.
-        if (t.name == "pre")
-            for (auto i = t.entity + 1; i < out_.entities.size(); ++i) {
+        if (element.name == "pre")
+            for (auto i = element.entity + 1; i < out_.entities.size(); ++i) {
                 auto& inner = out_.entities[i];
-                if (inner.type == "code" && inner.length == e.length)
-                    e.about = inner.about;
+                if (inner.type == "code" && inner.length == entity.length)
+                    entity.about = inner.about;
                 inner.length = 0;
             }
     }
@@ -291,60 +291,62 @@ private:
 };
 
 // The end and type of the entity that Telegram detects at `from`; the end is `from` if there is none.
-std::pair<std::size_t, std::string_view> detect_entity_at(std::string_view t, std::size_t from)
+std::pair<std::size_t, std::string_view> detect_entity_at(std::string_view source, std::size_t from)
 {
     const auto word_end = [&](std::size_t at) {
-        while (at < t.size() && is_word_char(t[at]))
+        while (at < source.size() && is_word_char(source[at]))
             ++at;
         return at;
     };
-    const auto rest = t.substr(from);
-    if (t[from] == '/') {
+    const auto rest = source.substr(from);
+    if (source[from] == '/') {
         auto end = word_end(from + 1);
-        if (end > from + 1 && end < t.size() && t[end] == '@')
+        if (end > from + 1 && end < source.size() && source[end] == '@')
             end = word_end(end + 1);
         return {end > from + 1 ? end : from, "bot_command"};
     }
-    if (t[from] == '#' || t[from] == '@') {
+    if (source[from] == '#' || source[from] == '@') {
         const auto end = word_end(from + 1);
-        const std::size_t min_value = t[from] == '#' ? 1 : 3;
-        return {end > from + min_value ? end : from, t[from] == '#' ? "hashtag" : "mention"};
+        const std::size_t min_value = source[from] == '#' ? 1 : 3;
+        return {end > from + min_value ? end : from, source[from] == '#' ? "hashtag" : "mention"};
     }
     if (rest.starts_with("http://") || rest.starts_with("https://")) {
-        auto end = std::min(t.find_first_of(spaces, from), t.size());
-        while (std::string_view(".,;:!?)\"'").find(t[end - 1]) != std::string_view::npos)
+        auto end = std::min(source.find_first_of(spaces, from), source.size());
+        while (std::string_view(".,;:!?)\"'").find(source[end - 1]) != std::string_view::npos)
             --end;
         return {end, "url"};
     }
     auto end = from;
-    while (end < t.size() && (is_word_char(t[end]) || std::string_view("@.+-").find(t[end]) != t.npos))
+    while (end < source.size() &&
+           (is_word_char(source[end]) || std::string_view("@.+-").find(source[end]) != source.npos))
         ++end;
-    const auto word = t.substr(from, end - from);
+    const auto word = source.substr(from, end - from);
     const auto sign = word.find('@');
     const bool is_email = sign != word.npos && sign > 0 && word.find('.', sign) != word.npos &&
                           word.find('@', sign + 1) == word.npos && word.back() != '.';
     return {is_email ? end : from, "email"};
 }
 
-void add_detected_entities(text& t)
+void add_detected_entities(text& formatted)
 {
-    const auto& plain = t.plain;
+    const auto& plain = formatted.plain;
     std::vector<entity> found;
     for (std::size_t at = 0; at < plain.size();) {
         const auto [end, type] = detect_entity_at(plain, at);
         if (end > at) {
-            entity e;
-            e.type = type;
-            e.offset = utf16_length(std::string_view(plain).substr(0, at));
-            e.length = utf16_length(std::string_view(plain).substr(at, end - at));
+            entity detected;
+            detected.type = type;
+            detected.offset = utf16_length(std::string_view(plain).substr(0, at));
+            detected.length = utf16_length(std::string_view(plain).substr(at, end - at));
             // Text that the author marked as code or as a link gets no detected entity.
-            const bool is_taken = std::ranges::any_of(t.entities, [&](const entity& other) {
+            const bool is_taken = std::ranges::any_of(formatted.entities, [&](const entity& other) {
                 static constexpr std::array whole{"code", "pre", "text_link", "text_mention"};
                 return std::ranges::find(whole, other.type) != whole.end() &&
-                       other.offset < e.offset + e.length && e.offset < other.offset + other.length;
+                       other.offset < detected.offset + detected.length &&
+                       detected.offset < other.offset + other.length;
             });
             if (!is_taken)
-                found.push_back(std::move(e));
+                found.push_back(std::move(detected));
             at = end;
         }
         // on to the beginning of the next word
@@ -354,7 +356,7 @@ void add_detected_entities(text& t)
         while (at < plain.size() && !begins(plain[at]))
             ++at;
     }
-    t.entities.insert(t.entities.end(), found.begin(), found.end());
+    formatted.entities.insert(formatted.entities.end(), found.begin(), found.end());
 }
 
 } // namespace
@@ -389,48 +391,49 @@ text parse_html(std::string_view html)
     return html_reader(html).parse_markup();
 }
 
-text normalize_text(text t)
+text normalize_text(text formatted)
 {
-    const auto size = utf16_length(t.plain);
-    for (const auto& e : t.entities) {
-        if (e.offset < 0)
-            throw bad_request("receive an entity with incorrect offset " + std::to_string(e.offset));
-        if (e.length < 0)
-            throw bad_request("receive an entity with incorrect length " + std::to_string(e.length));
-        if (e.offset > size)
+    const auto size = utf16_length(formatted.plain);
+    for (const auto& entity : formatted.entities) {
+        if (entity.offset < 0)
+            throw bad_request("receive an entity with incorrect offset " + std::to_string(entity.offset));
+        if (entity.length < 0)
+            throw bad_request("receive an entity with incorrect length " + std::to_string(entity.length));
+        if (entity.offset > size)
             throw bad_request(
-                "entity begins after the end of the text at UTF-16 offset " + std::to_string(e.offset));
-        if (e.offset + e.length > size)
-            throw bad_request("entity beginning at UTF-16 offset " + std::to_string(e.offset) +
+                "entity begins after the end of the text at UTF-16 offset " + std::to_string(entity.offset));
+        if (entity.offset + entity.length > size)
+            throw bad_request("entity beginning at UTF-16 offset " + std::to_string(entity.offset) +
                               " ends after the end of the text at UTF-16 offset " +
-                              std::to_string(e.offset + e.length));
+                              std::to_string(entity.offset + entity.length));
     }
 
-    const auto from = std::min(t.plain.find_first_not_of(spaces), t.plain.size());
-    const auto to = t.plain.find_last_not_of(spaces) + 1;
-    t.plain = t.plain.substr(from, std::max(to, from) - from);
-    const auto left = utf16_length(t.plain);
-    for (auto& e : t.entities) {
-        const auto end = std::clamp(e.offset + e.length - static_cast<int>(from), 0, left);
-        e.offset = std::clamp(e.offset - static_cast<int>(from), 0, left);
-        e.length = end - e.offset;
+    const auto from = std::min(formatted.plain.find_first_not_of(spaces), formatted.plain.size());
+    const auto to = formatted.plain.find_last_not_of(spaces) + 1;
+    formatted.plain = formatted.plain.substr(from, std::max(to, from) - from);
+    const auto left = utf16_length(formatted.plain);
+    for (auto& entity : formatted.entities) {
+        const auto end = std::clamp(entity.offset + entity.length - static_cast<int>(from), 0, left);
+        entity.offset = std::clamp(entity.offset - static_cast<int>(from), 0, left);
+        entity.length = end - entity.offset;
     }
-    std::erase_if(t.entities, [](const entity& e) { return e.length == 0; });
-    add_detected_entities(t);
-    std::ranges::stable_sort(t.entities, {}, [](const entity& e) { return std::tuple(e.offset, -e.length); });
-    return t;
+    std::erase_if(formatted.entities, [](const entity& entity) { return entity.length == 0; });
+    add_detected_entities(formatted);
+    std::ranges::stable_sort(formatted.entities, {},
+        [](const entity& entity) { return std::tuple(entity.offset, -entity.length); });
+    return formatted;
 }
 
-text prepare_message_text(text t, bool is_caption)
+text prepare_message_text(text formatted, bool is_caption)
 {
     constexpr int max_text_length = 4096, max_caption_length = 1024; // characters
-    t = normalize_text(std::move(t));
-    if (t.plain.empty() && !is_caption)
+    formatted = normalize_text(std::move(formatted));
+    if (formatted.plain.empty() && !is_caption)
         throw bad_request("text must be non-empty");
-    const auto characters = measure_text(t.plain)->code_points;
+    const auto characters = measure_text(formatted.plain)->code_points;
     if (characters > (is_caption ? max_caption_length : max_text_length))
         throw bad_request(is_caption ? "message caption is too long" : "message is too long");
-    return t;
+    return formatted;
 }
 
 } // namespace coursegate::sandbox::telegram

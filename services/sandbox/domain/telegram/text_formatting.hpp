@@ -37,9 +37,9 @@ text parse_html(std::string_view html);
 
 // Trims the text and adds the commands, mentions, hashtags, addresses and links that Telegram detects. Throws
 // api_error if an entity lies outside the text.
-text normalize_text(text t);
+text normalize_text(text formatted);
 
 // The text as Telegram stores it. Throws api_error if it is empty or too long.
-text prepare_message_text(text t, bool is_caption);
+text prepare_message_text(text formatted, bool is_caption);
 
 } // namespace coursegate::sandbox::telegram

@@ -50,7 +50,7 @@ std::pair<int, std::int64_t> update::ordering_key() const
                                : update{.what = join_request{0, change.who, {}, {}}}.ordering_key();
 }
 
-void update_queue::push(update u, base::time_point now)
+void update_queue::push(update update, base::time_point now)
 {
     drop_expired(now);
     if (waiting_.size() >= max_size)
@@ -58,9 +58,9 @@ void update_queue::push(update u, base::time_point now)
     if (last_id_ == 0 || (waiting_.empty() && now >= pushed_at_ + id_reset_after))
         last_id_ = random_first_update_id() - 1;
     pushed_at_ = now;
-    u.id = ++last_id_;
-    next_expiry_ = std::min(next_expiry_, u.expires_at);
-    waiting_.emplace(u.id, std::move(u));
+    update.id = ++last_id_;
+    next_expiry_ = std::min(next_expiry_, update.expires_at);
+    waiting_.emplace(update.id, std::move(update));
 }
 
 std::int32_t update_queue::apply_offset(std::int32_t offset, base::time_point now)

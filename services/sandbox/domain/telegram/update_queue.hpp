@@ -74,7 +74,7 @@ public:
     static constexpr std::chrono::days id_reset_after{7}; // after this, ids restart at a random value
 
     // Silently drops the update if the queue has `max_size` updates, as Telegram does.
-    void push(update u, base::time_point now);
+    void push(update update, base::time_point now);
 
     // Applies the offset of getUpdates: all updates below it are confirmed. A negative offset keeps only that
     // many of the newest updates, and an offset far in the future or past does nothing. Returns the offset to

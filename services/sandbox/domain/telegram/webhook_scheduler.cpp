@@ -20,10 +20,10 @@ bool webhook::should_disable(int status, base::time_point now)
 void delivery_scheduler::add(std::int32_t update, queue_key key, moment now)
 {
     last_added_ = update;
-    auto& l = queues_[key];
-    l.updates.push_back(update);
-    if (l.updates.size() == 1) {
-        l.due = now;
+    auto& queue = queues_[key];
+    queue.updates.push_back(update);
+    if (queue.updates.size() == 1) {
+        queue.due = now;
         due_.emplace(now, key);
     }
 }
@@ -48,15 +48,15 @@ void delivery_scheduler::mark_done(std::int32_t update, moment now)
 {
     const auto key = in_flight_.at(update);
     in_flight_.erase(update);
-    auto& l = queues_.at(key);
-    l.updates.pop_front();
-    if (l.updates.empty()) {
+    auto& queue = queues_.at(key);
+    queue.updates.pop_front();
+    if (queue.updates.empty()) {
         queues_.erase(key);
         return;
     }
-    l.fails = 0;
-    l.delay = std::chrono::seconds(1);
-    l.due = now;
+    queue.fails = 0;
+    queue.delay = std::chrono::seconds(1);
+    queue.due = now;
     due_.emplace(now, key);
 }
 
@@ -66,15 +66,15 @@ std::chrono::milliseconds delivery_scheduler::schedule_retry(
     constexpr std::chrono::seconds max_wait{60}, max_retry_after{3600};
     const auto key = in_flight_.at(update);
     in_flight_.erase(update);
-    auto& l = queues_.at(key);
+    auto& queue = queues_.at(key);
     std::chrono::milliseconds wait =
         std::min(std::chrono::seconds(std::max(0, retry_after)), max_retry_after);
-    if (retry_after <= 0 && l.fails > 0)
-        wait = l.delay = std::min<std::chrono::milliseconds>(l.delay * 2, max_wait);
-    ++l.fails;
+    if (retry_after <= 0 && queue.fails > 0)
+        wait = queue.delay = std::min<std::chrono::milliseconds>(queue.delay * 2, max_wait);
+    ++queue.fails;
     wait /= time_scale;
-    l.due = now + wait;
-    due_.emplace(l.due, key);
+    queue.due = now + wait;
+    due_.emplace(queue.due, key);
     return wait;
 }
 

@@ -9,8 +9,10 @@ namespace coursegate::sandbox::yookassa {
 class api_error : public std::runtime_error
 {
 public:
-    api_error(int s, std::string c, const std::string& description, std::string p = {})
-        : std::runtime_error(description), status(s), code(std::move(c)), parameter(std::move(p))
+    api_error(int http_status, std::string error_code, const std::string& description,
+        std::string parameter_name = {})
+        : std::runtime_error(description), status(http_status), code(std::move(error_code)),
+          parameter(std::move(parameter_name))
     {}
 
     int status;

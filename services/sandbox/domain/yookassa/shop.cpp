@@ -50,24 +50,24 @@ refund* yookassa_shop::find_refund(std::string_view id)
     return at == refund_indexes_.end() ? nullptr : &refunds_[at->second];
 }
 
-payment& yookassa_shop::create_payment(const shop& s, payment_params params)
+payment& yookassa_shop::create_payment(const shop& merchant, payment_params params)
 {
-    if ((params.saves_method || !params.saved_method.empty()) && !s.allows_recurring)
+    if ((params.saves_method || !params.saved_method.empty()) && !merchant.allows_recurring)
         throw api_error(403, "forbidden", "This store can't make recurring payments. Contact your manager");
     const auto* const saved = find_payment(params.saved_method);
     if (!params.saved_method.empty() &&
-        (saved == nullptr || saved->shop != s.id || !saved->params.saves_method || !saved->paid_at))
+        (saved == nullptr || saved->shop != merchant.id || !saved->params.saves_method || !saved->paid_at))
         throw invalid_parameter("payment_method_id", "There is no such saved payment method");
-    payment p;
-    p.id = new_id();
-    p.shop = s.id;
-    p.amount = params.amount;
-    p.params = std::move(params);
-    p.params.pay_url += p.id;
-    p.created_at = clock_.now();
-    p.expires_at = p.created_at + 1h;
-    payment_indexes_.emplace(p.id, payments_.size());
-    auto& out = payments_.emplace_back(std::move(p));
+    payment payment;
+    payment.id = new_id();
+    payment.shop = merchant.id;
+    payment.amount = params.amount;
+    payment.params = std::move(params);
+    payment.params.pay_url += payment.id;
+    payment.created_at = clock_.now();
+    payment.expires_at = payment.created_at + 1h;
+    payment_indexes_.emplace(payment.id, payments_.size());
+    auto& out = payments_.emplace_back(std::move(payment));
     if (saved != nullptr && saved->decline_reason.empty())
         pay(out);
     else if (saved != nullptr)
@@ -75,115 +75,116 @@ payment& yookassa_shop::create_payment(const shop& s, payment_params params)
     return out;
 }
 
-bool yookassa_shop::pay(payment& p)
+bool yookassa_shop::pay(payment& payment)
 {
-    if (p.state != state::pending)
+    if (payment.state != state::pending)
         return false;
     const auto now = clock_.now();
-    p.paid_at = now;
-    if (p.params.is_captured)
-        mark_succeeded(p);
+    payment.paid_at = now;
+    if (payment.params.is_captured)
+        mark_succeeded(payment);
     else {
-        p.state = state::waiting_for_capture;
-        p.expires_at = now + std::chrono::days(7);
-        emit_event("payment.waiting_for_capture", p.id);
+        payment.state = state::waiting_for_capture;
+        payment.expires_at = now + std::chrono::days(7);
+        emit_event("payment.waiting_for_capture", payment.id);
     }
     return true;
 }
 
-bool yookassa_shop::decline_payment(payment& p, std::string by, std::string reason)
+bool yookassa_shop::decline_payment(payment& payment, std::string by, std::string reason)
 {
-    if (p.state != state::pending && p.state != state::waiting_for_capture)
+    if (payment.state != state::pending && payment.state != state::waiting_for_capture)
         return false;
-    p.state = state::canceled;
-    p.paid_at.reset();
-    p.canceled_by = std::move(by);
-    p.cancel_reason = std::move(reason);
-    emit_event("payment.canceled", p.id);
+    payment.state = state::canceled;
+    payment.paid_at.reset();
+    payment.canceled_by = std::move(by);
+    payment.cancel_reason = std::move(reason);
+    emit_event("payment.canceled", payment.id);
     return true;
 }
 
-void yookassa_shop::capture_payment(payment& p, std::int64_t amount, receipt_items items)
+void yookassa_shop::capture_payment(payment& payment, std::int64_t amount, receipt_items items)
 {
-    if (p.state != state::waiting_for_capture)
+    if (payment.state != state::waiting_for_capture)
         throw invalid_parameter("payment_id", "Payment is not in waiting_for_capture status");
-    if (amount < 1 || amount > p.amount)
+    if (amount < 1 || amount > payment.amount)
         throw invalid_parameter("amount", "Amount to capture is greater than the authorized one");
-    p.amount = amount;
-    p.params.items = std::move(items);
-    mark_succeeded(p);
+    payment.amount = amount;
+    payment.params.items = std::move(items);
+    mark_succeeded(payment);
 }
 
-void yookassa_shop::mark_succeeded(payment& p)
+void yookassa_shop::mark_succeeded(payment& payment)
 {
-    p.state = state::succeeded;
-    p.captured_at = clock_.now();
-    if (!p.params.items.empty())
-        add_receipt({"", p.shop, p.id, "", p.params.items, {{"cashless", p.amount}}});
-    emit_event("payment.succeeded", p.id);
+    payment.state = state::succeeded;
+    payment.captured_at = clock_.now();
+    if (!payment.params.items.empty())
+        add_receipt({"", payment.shop, payment.id, "", payment.params.items, {{"cashless", payment.amount}}});
+    emit_event("payment.succeeded", payment.id);
 }
 
-const receipt& yookassa_shop::add_receipt(receipt r)
+const receipt& yookassa_shop::add_receipt(receipt receipt)
 {
-    r.id = "rt-" + new_id();
-    return receipts_.emplace_back(std::move(r));
+    receipt.id = "rt-" + new_id();
+    return receipts_.emplace_back(std::move(receipt));
 }
 
-void yookassa_shop::cancel_payment(payment& p)
+void yookassa_shop::cancel_payment(payment& payment)
 {
-    if (p.state != state::waiting_for_capture)
+    if (payment.state != state::waiting_for_capture)
         throw invalid_parameter("payment_id", "Payment is not in waiting_for_capture status");
-    decline_payment(p, "merchant", "canceled_by_merchant");
+    decline_payment(payment, "merchant", "canceled_by_merchant");
 }
 
 refund& yookassa_shop::create_refund(
-    payment& p, std::int64_t amount, std::string description, receipt_items items, std::string by)
+    payment& payment, std::int64_t amount, std::string description, receipt_items items, std::string by)
 {
-    if (p.state != state::succeeded)
+    if (payment.state != state::succeeded)
         throw invalid_parameter("payment_id", "Only a succeeded payment can be refunded");
-    if (p.refunded == p.amount)
+    if (payment.refunded == payment.amount)
         throw invalid_parameter("payment_id", "Payment is already refunded");
-    if (amount < 1 || amount > p.amount - p.refunded)
+    if (amount < 1 || amount > payment.amount - payment.refunded)
         throw invalid_parameter("amount", "Refund amount is greater than what is left of the payment");
-    refund r;
-    r.id = new_id();
-    r.shop = p.shop;
-    r.payment = p.id;
-    r.amount = amount;
-    r.description = std::move(description);
-    r.items = std::move(items);
-    r.made_by = std::move(by);
-    r.created_at = clock_.now();
-    r.state = state::pending;
-    p.refunded += amount;
-    refund_indexes_.emplace(r.id, refunds_.size());
-    auto& out = refunds_.emplace_back(std::move(r));
+    refund refund;
+    refund.id = new_id();
+    refund.shop = payment.shop;
+    refund.payment = payment.id;
+    refund.amount = amount;
+    refund.description = std::move(description);
+    refund.items = std::move(items);
+    refund.made_by = std::move(by);
+    refund.created_at = clock_.now();
+    refund.state = state::pending;
+    payment.refunded += amount;
+    refund_indexes_.emplace(refund.id, refunds_.size());
+    auto& out = refunds_.emplace_back(std::move(refund));
     if (settings_.yookassa_refunds != "pending")
         settle_refund(out, settings_.yookassa_refunds == "canceled" ? "insufficient_funds" : "");
     return out;
 }
 
-void yookassa_shop::settle_refund(refund& r, std::string refused_for)
+void yookassa_shop::settle_refund(refund& refund, std::string refused_for)
 {
-    if (r.state != state::pending)
+    if (refund.state != state::pending)
         return;
     if (refused_for.empty()) {
-        r.state = state::succeeded;
-        if (!r.items.empty())
-            add_receipt({"", r.shop, r.payment, r.id, r.items, {{"cashless", r.amount}}});
-        emit_event("refund.succeeded", r.id);
+        refund.state = state::succeeded;
+        if (!refund.items.empty())
+            add_receipt(
+                {"", refund.shop, refund.payment, refund.id, refund.items, {{"cashless", refund.amount}}});
+        emit_event("refund.succeeded", refund.id);
         return;
     }
-    r.state = state::canceled;
-    r.cancel_reason = std::move(refused_for);
-    find_payment(r.payment)->refunded -= r.amount;
+    refund.state = state::canceled;
+    refund.cancel_reason = std::move(refused_for);
+    find_payment(refund.payment)->refunded -= refund.amount;
 }
 
 void yookassa_shop::expire_overdue_payments()
 {
     const auto now = clock_.now();
-    const auto has_end = [](const payment& p) {
-        return p.state == state::succeeded || p.state == state::canceled;
+    const auto has_end = [](const payment& payment) {
+        return payment.state == state::succeeded || payment.state == state::canceled;
     };
     while (first_open_ < payments_.size() && has_end(payments_[first_open_]))
         ++first_open_;
@@ -204,10 +205,10 @@ cached_response* yookassa_shop::find_cached_response(const std::string& shop, co
     return nullptr;
 }
 
-void yookassa_shop::cache_response(const std::string& shop, const std::string& key, cached_response c)
+void yookassa_shop::cache_response(const std::string& shop, const std::string& key, cached_response response)
 {
-    c.at = clock_.now();
-    calls_[{shop, key}] = std::move(c);
+    response.at = clock_.now();
+    calls_[{shop, key}] = std::move(response);
 }
 
 } // namespace coursegate::sandbox::yookassa

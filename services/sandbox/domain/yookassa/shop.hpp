@@ -108,7 +108,7 @@ public:
     static constexpr auto first_shop = "100500";
     static constexpr auto first_key = "live_sandbox-shop-key";
 
-    yookassa_shop(const base::clock& clock, const settings& s) : clock_(clock), settings_(s) {}
+    yookassa_shop(const base::clock& clock, const settings& options) : clock_(clock), settings_(options) {}
     void reset(); // leaves only the first shop, without payments
 
     std::map<std::string, shop, std::less<>> shops;
@@ -118,28 +118,29 @@ public:
     payment* find_payment(std::string_view id);
     refund* find_refund(std::string_view id);
 
-    payment& create_payment(const shop& s, payment_params params);
-    void capture_payment(payment& p, std::int64_t amount, receipt_items items);
-    void cancel_payment(payment& p); // the shop cancels a payment that waits for capture
+    payment& create_payment(const shop& merchant, payment_params params);
+    void capture_payment(payment& payment, std::int64_t amount, receipt_items items);
+    void cancel_payment(payment& payment); // the shop cancels a payment that waits for capture
     refund& create_refund(
-        payment& p, std::int64_t amount, std::string description, receipt_items items, std::string by);
-    const receipt& add_receipt(receipt r); // gives the receipt its id
+        payment& payment, std::int64_t amount, std::string description, receipt_items items, std::string by);
+    const receipt& add_receipt(receipt receipt); // gives the receipt its id
 
     // Changes caused by the buyer or by time. False: the payment has already ended, and nothing changes.
-    bool pay(payment& p);
-    bool decline_payment(payment& p, std::string by, std::string reason);
-    void settle_refund(refund& r, std::string refused_for); // a pending refund; empty `refused_for`: success
-    void expire_overdue_payments(); // cancels payments that were not paid or captured in time
+    bool pay(payment& payment);
+    bool decline_payment(payment& payment, std::string by, std::string reason);
+    void settle_refund(
+        refund& refund, std::string refused_for); // a pending refund; empty `refused_for`: success
+    void expire_overdue_payments();               // cancels payments that were not paid or captured in time
 
     cached_response* find_cached_response(
         const std::string& shop, const std::string& key); // of the last 24 hours
-    void cache_response(const std::string& shop, const std::string& key, cached_response c);
+    void cache_response(const std::string& shop, const std::string& key, cached_response response);
 
     // Called with "payment.succeeded" and so on, and the object's id.
     std::function<void(std::string_view event, std::string_view object)> on_event;
 
 private:
-    void mark_succeeded(payment& p);
+    void mark_succeeded(payment& payment);
     void emit_event(std::string_view event, std::string_view object) const;
 
     const base::clock& clock_;

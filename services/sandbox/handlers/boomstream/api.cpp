@@ -20,14 +20,14 @@ using json = nlohmann::ordered_json;
 
 struct boomstream_api::impl
 {
-    explicit impl(world& the_world) : w(the_world) {}
+    explicit impl(world& simulated) : state(simulated) {}
 
     // --- Responses ---
 
     // The three shapes a list is known to come in. XML has one.
     json apply_list_shape(json list)
     {
-        const auto& knob = w.settings.list_shape;
+        const auto& knob = state.settings.list_shape;
         const int shape = knob == "item_list"     ? 1
                           : knob == "item_object" ? 2
                           : knob == "rotating"    ? rotation++ % 3
@@ -39,136 +39,137 @@ struct boomstream_api::impl
         return json{{"Item", std::move(list)}};
     }
 
-    http::response make_response(const parameters& p, json body, bool failed)
+    http::response make_response(const parameters& input, json body, bool failed)
     {
-        if (p.wants_json && w.settings.omit_empty_lists)
+        if (input.wants_json && state.settings.omit_empty_lists)
             for (const auto* name : {"Items", "Medias", "Folders"})
                 if (body.contains(name) && body[name].empty())
                     body.erase(name);
-        if (p.wants_json)
+        if (input.wants_json)
             for (const auto* name : {"Items", "Medias"})
                 if (body.contains(name) && body[name].is_array())
                     body[name] = apply_list_shape(std::move(body[name]));
-        if (!failed && !(w.settings.omit_status && p.wants_json))
+        if (!failed && !(state.settings.omit_status && input.wants_json))
             body["Status"] = "Success";
-        body["Version"] = p.version;
-        if (p.version != "1.1") {
+        body["Version"] = input.version;
+        if (input.version != "1.1") {
             body["Versions"] = json::array({
                 json{{"version", "1.0"}, {"description", "Default version"}},
                 json{{"version", "1.1"}, {"description", "Changes in ppv/listBuyers"}},
                 json{{"version", "1.2"}, {"description", "Changes in ppv/listMedia, ppv/addMedia"}},
             });
             // Includes the key if it was in the query, as the real API does.
-            body["RequestURI"] = p.request_uri;
+            body["RequestURI"] = input.request_uri;
         }
-        if (w.settings.numbers == "strings")
+        if (state.settings.numbers == "strings")
             numbers_to_strings(body);
-        if (p.wants_json)
+        if (input.wants_json)
             return http::response::text(200, body.dump(-1, ' ', false, json::error_handler_t::replace),
                 "application/json; charset=utf-8");
         return http::response::text(200, to_xml(body), "text/xml; charset=utf-8");
     }
 
-    http::response failure_response(const parameters& p, const std::string& message, response_info& info)
+    http::response failure_response(const parameters& input, const std::string& message, response_info& info)
     {
         info.failed = true;
-        return make_response(p, json{{"Status", "Failed"}, {"Message", message}}, true);
+        return make_response(input, json{{"Status", "Failed"}, {"Message", message}}, true);
     }
 
-    static std::string error_message_of(const base::error& e)
+    static std::string error_message_of(const base::error& error)
     {
-        const auto text = e.code.message();
-        return e.code == ppv_errc::bad_value ? text + ": " + e.detail : text;
+        const auto text = error.code.message();
+        return error.code == ppv_errc::bad_value ? text + ": " + error.detail : text;
     }
 
     // ppv ---------------------------------------------------------------------------------------------------
 
-    static buyer_request parse_buyer_request(const parameters& p)
+    static buyer_request parse_buyer_request(const parameters& input)
     {
         buyer_request out;
-        out.subscription = p.required("code");
-        out.media = p.text("media");
-        out.email = p.text("email");
-        out.name = p.text("name");
-        out.hash = without_hyphens(p.text("hash"));
-        out.access_expire = p.optional("access_expire");
-        out.activation = p.integer("activation");
-        out.notify = p.text("notification") == "1";
+        out.subscription = input.required("code");
+        out.media = input.text("media");
+        out.email = input.text("email");
+        out.name = input.text("name");
+        out.hash = without_hyphens(input.text("hash"));
+        out.access_expire = input.optional("access_expire");
+        out.activation = input.integer("activation");
+        out.notify = input.text("notification") == "1";
         return out;
     }
 
-    json add_buyer(project& of, const parameters& p, response_info& info)
+    json add_buyer(project& of, const parameters& input, response_info& info)
     {
-        auto asked = parse_buyer_request(p);
-        if (w.settings.buyers_begin_without_devices)
+        auto asked = parse_buyer_request(input);
+        if (state.settings.buyers_begin_without_devices)
             asked.activation = 0;
-        p.required("media");
-        p.required("email");
-        if (const auto& refused = w.settings.refused_email_suffix;
+        input.required("media");
+        input.required("email");
+        if (const auto& refused = state.settings.refused_email_suffix;
             !refused.empty() && asked.email.ends_with(refused))
             throw failure{"Invalid parameter value: email " + asked.email};
-        if (w.settings.quota_exceeded)
+        if (state.settings.quota_exceeded)
             throw failure{"Buyer limit exceeded"};
-        const auto& knob = w.settings.same_email;
+        const auto& knob = state.settings.same_email;
         const auto rule = knob == "replaced" ? project::same_email::replaced
                           : knob == "kept"   ? project::same_email::kept
                                              : project::same_email::second;
-        const auto done = of.add_buyer(asked, w.now(), w.random, !w.settings.duplicate_buyers, rule);
+        const auto done =
+            of.add_buyer(asked, state.now(), state.random, !state.settings.duplicate_buyers, rule);
         if (!done)
             throw failure{error_message_of(done.error())};
         info.detail = asked.subscription + (done->is_new ? " + " : " = ") + asked.email;
-        if (w.settings.false_success && done->is_new)
-            static_cast<void>(of.delete_buyer(asked.subscription, done->buyer->hash, w.now()));
-        return buyer_json(*done->buyer, done->is_new ? "Buyer added" : "Buyer updated", p);
+        if (state.settings.false_success && done->is_new)
+            static_cast<void>(of.delete_buyer(asked.subscription, done->buyer->hash, state.now()));
+        return buyer_json(*done->buyer, done->is_new ? "Buyer added" : "Buyer updated", input);
     }
 
-    json update_buyer(project& of, const parameters& p, response_info& info)
+    json update_buyer(project& of, const parameters& input, response_info& info)
     {
-        const auto asked = parse_buyer_request(p);
-        p.required("hash");
-        const auto done = of.update_buyer(asked, w.now());
+        const auto asked = parse_buyer_request(input);
+        input.required("hash");
+        const auto done = of.update_buyer(asked, state.now());
         if (!done)
             throw failure{error_message_of(done.error())};
         info.detail = asked.subscription + " ~ " + (*done)->email;
-        return buyer_json(**done, "Buyer updated", p);
+        return buyer_json(**done, "Buyer updated", input);
     }
 
-    json delete_buyer(project& of, const parameters& p, response_info& info)
+    json delete_buyer(project& of, const parameters& input, response_info& info)
     {
-        const auto code = p.required("code");
-        const auto done = of.delete_buyer(code, without_hyphens(p.required("hash")), w.now());
+        const auto code = input.required("code");
+        const auto done = of.delete_buyer(code, without_hyphens(input.required("hash")), state.now());
         if (!done)
             throw failure{error_message_of(done.error())};
         info.detail = code + " -";
         return json{{"Message", "Buyer deleted"}};
     }
 
-    const subscription& require_subscription(const project& of, const parameters& p) const
+    const subscription& require_subscription(const project& of, const parameters& input) const
     {
-        const auto* const s = of.find_subscription(p.required("code"));
-        if (s == nullptr)
+        const auto* const subscription = of.find_subscription(input.required("code"));
+        if (subscription == nullptr)
             throw failure{make_error_code(ppv_errc::unknown_subscription).message()};
-        return *s;
+        return *subscription;
     }
 
-    json list_buyers(project& of, const parameters& p, response_info& info)
+    json list_buyers(project& of, const parameters& input, response_info& info)
     {
-        const auto& s = require_subscription(of, p);
+        const auto& subscription = require_subscription(of, input);
         auto items = json::array();
-        for (const auto& b : s.buyers)
-            for (int n = w.settings.repeat_listed_buyers ? 2 : 1; b.live && n > 0; --n)
-                items.push_back(buyer_list_item_json(b, p.version));
-        info.detail = s.code + ", " + std::to_string(items.size()) + " buyers";
+        for (const auto& b : subscription.buyers)
+            for (int n = state.settings.repeat_listed_buyers ? 2 : 1; b.live && n > 0; --n)
+                items.push_back(buyer_list_item_json(b, input.version));
+        info.detail = subscription.code + ", " + std::to_string(items.size()) + " buyers";
         return json{{"Items", std::move(items)}};
     }
 
-    json subscription_info(project& of, const parameters& p, response_info&)
+    json subscription_info(project& of, const parameters& input, response_info&)
     {
-        const auto& s = require_subscription(of, p);
+        const auto& subscription = require_subscription(of, input);
         for (const std::string name : {"media", "email", "hash"})
-            if (w.settings.info_needs_buyer && p.text(name).empty())
+            if (state.settings.info_needs_buyer && input.text(name).empty())
                 throw failure{"Parameter " + name + " is required"};
-        auto item = subscription_json(s);
+        auto item = subscription_json(subscription);
         return json{{"Items", json{{"Item", std::move(item)}}}}; // only this shape was recorded
     }
 
@@ -180,63 +181,63 @@ struct boomstream_api::impl
         return json{{"Items", std::move(items)}};
     }
 
-    json list_media(project& of, const parameters& p, response_info&)
+    json list_media(project& of, const parameters& input, response_info&)
     {
-        const auto& s = require_subscription(of, p);
+        const auto& s = require_subscription(of, input);
         auto items = json::array();
         for (const auto& code : s.media)
-            if (const auto* const m = of.find_media(code); m != nullptr && !w.settings.empty_video_lists)
-                items.push_back(subscription_media_json(*m, p));
+            if (const auto* const m = of.find_media(code); m != nullptr && !state.settings.empty_video_lists)
+                items.push_back(subscription_media_json(*m, input));
         return json{{"Medias", std::move(items)}};
     }
 
-    json add_media(project& of, const parameters& p, response_info&)
+    json add_media(project& of, const parameters& input, response_info&)
     {
-        const auto code = p.required("code");
-        p.required("media");
+        const auto code = input.required("code");
+        input.required("media");
         auto items = json::array();
-        for (const auto& media : p.list("media")) {
+        for (const auto& media : input.list("media")) {
             const auto done = of.attach_media(code, media);
             if (!done)
                 throw failure{error_message_of(done.error())};
             items.push_back(json{{"Code", media}});
         }
-        if (p.version == "1.2")
+        if (input.version == "1.2")
             return json{{"Message", "Media added"}, {"Medias", std::move(items)}};
         return json{{"Message", "Media added"}};
     }
 
-    json delete_media(project& of, const parameters& p, response_info&)
+    json delete_media(project& of, const parameters& input, response_info&)
     {
-        const auto done = of.detach_media(p.required("code"), p.required("media"));
+        const auto done = of.detach_media(input.required("code"), input.required("media"));
         if (!done)
             throw failure{error_message_of(done.error())};
         return json{{"Message", "Media deleted"}};
     }
 
-    void apply_subscription_params(subscription& s, const parameters& p)
+    void apply_subscription_params(subscription& subscription, const parameters& input)
     {
-        if (const auto name = p.optional("name"))
-            s.name = *name;
-        if (const auto type = p.optional("subscription_type")) {
+        if (const auto name = input.optional("name"))
+            subscription.name = *name;
+        if (const auto type = input.optional("subscription_type")) {
             if (*type != "subscription" && *type != "password" && *type != "collection")
                 throw failure{"Invalid parameter value: subscription_type"};
-            s.type = *type;
+            subscription.type = *type;
         }
-        if (const auto kind = p.optional("type")) {
+        if (const auto kind = input.optional("type")) {
             if (*kind != "single" && *kind != "group")
                 throw failure{"Invalid parameter value: type"};
-            s.kind = *kind == "group" ? subscription_kind::group : subscription_kind::single;
+            subscription.kind = *kind == "group" ? subscription_kind::group : subscription_kind::single;
         }
-        if (const auto period = p.integer("period"))
-            s.period_days = *period;
-        if (const auto activation = p.integer("activation"))
-            s.activation = *activation;
-        if (const auto ban = p.optional("device_ban"))
-            s.bans_devices = *ban == "1" || *ban == "true";
+        if (const auto period = input.integer("period"))
+            subscription.period_days = *period;
+        if (const auto activation = input.integer("activation"))
+            subscription.activation = *activation;
+        if (const auto ban = input.optional("device_ban"))
+            subscription.bans_devices = *ban == "1" || *ban == "true";
         const auto time = [&](const char* name, std::string_view time_of_day,
                               std::optional<base::time_point>& out) {
-            const auto text = p.optional(name);
+            const auto text = input.optional(name);
             if (!text)
                 return;
             const auto asked = parse_moscow_time(*text, time_of_day);
@@ -244,39 +245,41 @@ struct boomstream_api::impl
                 throw failure{std::string("Invalid parameter value: ") + name};
             out = *asked;
         };
-        time("access_expire", "23:59:59", s.expires_at);
-        time("access_start", "00:00:01", s.starts_at);
+        time("access_expire", "23:59:59", subscription.expires_at);
+        time("access_start", "00:00:01", subscription.starts_at);
     }
 
-    json create_subscription(project& of, const parameters& p, response_info& info)
+    json create_subscription(project& of, const parameters& input, response_info& info)
     {
-        subscription s;
-        s.name = p.required("name");
-        p.required("subscription_type");
-        if (p.text("period").empty() && p.text("access_expire").empty())
+        subscription subscription;
+        subscription.name = input.required("name");
+        input.required("subscription_type");
+        if (input.text("period").empty() && input.text("access_expire").empty())
             throw failure{"Missing required parameter: period"};
-        apply_subscription_params(s, p);
+        apply_subscription_params(subscription, input);
         do
-            s.code = make_code('B', static_cast<std::int64_t>(w.random.next() % 9'000'000) + 1'000'000, 0);
-        while (of.find_subscription(s.code) != nullptr);
-        s.created_at = w.now();
-        info.detail = s.code;
-        const auto code = s.code;
-        of.add_subscription(std::move(s));
+            subscription.code =
+                make_code('B', static_cast<std::int64_t>(state.random.next() % 9'000'000) + 1'000'000, 0);
+        while (of.find_subscription(subscription.code) != nullptr);
+        subscription.created_at = state.now();
+        info.detail = subscription.code;
+        const auto code = subscription.code;
+        of.add_subscription(std::move(subscription));
         return json{{"Code", code}, {"Message", "Subscription created"}};
     }
 
-    json update_subscription(project& of, const parameters& p, response_info&)
+    json update_subscription(project& of, const parameters& input, response_info&)
     {
-        subscription s = require_subscription(of, p); // add_subscription keeps the existing buyers
-        apply_subscription_params(s, p);
-        of.add_subscription(std::move(s));
+        subscription subscription =
+            require_subscription(of, input); // add_subscription keeps the existing buyers
+        apply_subscription_params(subscription, input);
+        of.add_subscription(std::move(subscription));
         return json{{"Message", "Subscription updated"}};
     }
 
-    json delete_subscription(project& of, const parameters& p, response_info&)
+    json delete_subscription(project& of, const parameters& input, response_info&)
     {
-        const auto done = of.remove_subscription(p.required("code"));
+        const auto done = of.remove_subscription(input.required("code"));
         if (!done)
             throw failure{error_message_of(done.error())};
         return json{{"Message", "Subscription deleted"}};
@@ -284,92 +287,93 @@ struct boomstream_api::impl
 
     // media -------------------------------------------------------------------------------------------------
 
-    json media_info(project& of, const parameters& p, response_info&)
+    json media_info(project& of, const parameters& input, response_info&)
     {
-        const auto* const m = of.find_media(p.required("code"));
-        if (m == nullptr)
+        const auto* const video = of.find_media(input.required("code"));
+        if (video == nullptr)
             throw failure{make_error_code(ppv_errc::unknown_media).message()};
-        return media_json(*m, p);
+        return media_json(*video, input);
     }
 
-    json media_bulkinfo(project& of, const parameters& p, response_info& info)
+    json media_bulkinfo(project& of, const parameters& input, response_info& info)
     {
-        p.required("code");
+        input.required("code");
         auto items = json::array();
-        for (const auto& code : p.list("code"))
-            if (const auto* const m = of.find_media(code); m != nullptr && !w.settings.empty_video_lists)
-                items.push_back(media_json(*m, p));
+        for (const auto& code : input.list("code"))
+            if (const auto* const m = of.find_media(code); m != nullptr && !state.settings.empty_video_lists)
+                items.push_back(media_json(*m, input));
         info.detail = std::to_string(items.size()) + " videos";
         return json{{"Items", std::move(items)}};
     }
 
-    json media_folder(project& of, const parameters& p, response_info&)
+    json media_folder(project& of, const parameters& input, response_info&)
     {
-        p.required("limit");
+        input.required("limit");
         auto media = of.media();
-        if (p.text("sortdirection") == "desc")
+        if (input.text("sortdirection") == "desc")
             std::reverse(media.begin(), media.end());
         std::map<std::string, int> file_counts;
         for (const auto& m : media)
             ++file_counts[m.folder];
         auto folders = json::array();
         for (const auto& [code, count] : file_counts)
-            if (p.text("code").empty() && !code.empty())
+            if (input.text("code").empty() && !code.empty())
                 folders.push_back(
                     json{{"code", code}, {"title", code}, {"fileCount", std::to_string(count)}});
-        std::erase_if(media, [&](const media_item& m) { return m.folder != p.text("code"); });
+        std::erase_if(media, [&](const media_item& video) { return video.folder != input.text("code"); });
         auto items = json::array();
-        for (auto at = p.integer("offset").value_or(0); at >= 0 && at < std::ssize(media); ++at)
-            if (std::ssize(items) < p.integer("limit").value_or(0))
-                items.push_back(media_json(media[static_cast<std::size_t>(at)], p));
+        for (auto at = input.integer("offset").value_or(0); at >= 0 && at < std::ssize(media); ++at)
+            if (std::ssize(items) < input.integer("limit").value_or(0))
+                items.push_back(media_json(media[static_cast<std::size_t>(at)], input));
         return json{
             {"countTotal", media.size()}, {"Folders", std::move(folders)}, {"Medias", std::move(items)}};
     }
 
-    json media_upload(project& of, const parameters& p, response_info&)
+    json media_upload(project& of, const parameters& input, response_info&)
     {
         const auto code =
-            make_code('U', static_cast<std::int64_t>(w.random.next() % 9'000'000) + 1'000'000, 0);
-        uploads[code] = {of.key(), p.required("title")};
-        return json{{"UploadUrl", p.site + "/api/media/file/" + code}};
+            make_code('U', static_cast<std::int64_t>(state.random.next() % 9'000'000) + 1'000'000, 0);
+        uploads[code] = {of.key(), input.required("title")};
+        return json{{"UploadUrl", input.site + "/api/media/file/" + code}};
     }
 
     // The real form's field and response are unknown. This one takes an MP4 in the field `file`, once.
-    http::response receive_upload(const http::request& r, const std::string& code, response_info& info)
+    http::response receive_upload(const http::request& request, const std::string& code, response_info& info)
     {
         const auto awaited = uploads.find(code);
-        auto* const of = awaited == uploads.end() ? nullptr : w.find_project(awaited->second.first);
-        const auto head = r.body.substr(0, 1000);
+        auto* const of = awaited == uploads.end() ? nullptr : state.find_project(awaited->second.first);
+        const auto head = request.body.substr(0, 1000);
         if (of == nullptr || head.find("; name=\"file\"") == head.npos || head.find("ftyp") == head.npos)
             return http::response::error(400, "bad_upload", "no such upload is expected at this URL");
-        info.detail = code + ", " + std::to_string(r.body.size()) + " bytes";
-        of->add_media({.code = code, .title = awaited->second.second, .created_at = w.now()});
+        info.detail = code + ", " + std::to_string(request.body.size()) + " bytes";
+        of->add_media({.code = code, .title = awaited->second.second, .created_at = state.now()});
         uploads.erase(awaited);
         return http::response::text(200, "OK");
     }
 
-    http::response handle_request(const http::request& r, response_info& info)
+    http::response handle_request(const http::request& request, response_info& info)
     {
-        if (r.path.starts_with("/api/media/file/"))
-            return receive_upload(r, r.path.substr(r.path.rfind('/') + 1), info);
-        if (w.settings.false_assumption == "B1" && r.method == "POST")
-            return http::response::redirect(r.path + "/", 302);
-        const auto p = read_parameters(r);
-        if (!p) {
+        if (request.path.starts_with("/api/media/file/"))
+            return receive_upload(request, request.path.substr(request.path.rfind('/') + 1), info);
+        if (state.settings.false_assumption == "B1" && request.method == "POST")
+            return http::response::redirect(request.path + "/", 302);
+        const auto input = read_parameters(request);
+        if (!input) {
             parameters none;
             none.is_post = none.wants_json = true;
-            none.request_uri = r.target;
+            none.request_uri = request.target;
             return failure_response(none, "Invalid JSON", info);
         }
-        auto key = p->text("apikey");
-        const auto header = r.headers.get("Authorization").value_or("");
+        auto key = input->text("apikey");
+        const auto header = request.headers.get("Authorization").value_or("");
         if (key.empty() && header.starts_with("Bearer "))
             key = header.substr(7);
         if (key.empty())
-            return failure_response(*p, "Unauthorized", info);
-        auto* const of = w.find_project(key);
-        if (of == nullptr || !w.settings.api_key_ok)
-            return failure_response(*p, p->is_post ? "Invalid API key" : "Application not found", info);
+            return failure_response(*input, "Unauthorized", info);
+        auto* const of = state.find_project(key);
+        if (of == nullptr || !state.settings.api_key_ok)
+            return failure_response(
+                *input, input->is_post ? "Invalid API key" : "Application not found", info);
 
         using method = json (impl::*)(project&, const parameters&, response_info&);
         static const std::map<std::string, method, std::less<>> methods{
@@ -391,31 +395,31 @@ struct boomstream_api::impl
             {"media/upload", &impl::media_upload},
         };
         const auto part = [&](const char* name) {
-            const auto at = r.path_parameters.find(name);
-            return at == r.path_parameters.end() ? std::string() : base::to_lower(at->second);
+            const auto at = request.path_parameters.find(name);
+            return at == request.path_parameters.end() ? std::string() : base::to_lower(at->second);
         };
         const auto found = methods.find(part("object") + "/" + part("item"));
         if (found == methods.end())
-            return failure_response(*p, "Method not found", info);
+            return failure_response(*input, "Method not found", info);
         try {
             const auto usual = [&](const parameters& sent) {
                 return (this->*found->second)(*of, sent, info);
             };
-            return make_response(
-                *p, violate_assumption(w.settings.false_assumption, *of, found->first, *p, usual), false);
+            return make_response(*input,
+                violate_assumption(state.settings.false_assumption, *of, found->first, *input, usual), false);
         }
         catch (const failure& f) {
-            return failure_response(*p, f.message, info);
+            return failure_response(*input, f.message, info);
         }
     }
 
-    world& w;
+    world& state;
     int rotation = 0;
     std::map<std::string, std::pair<std::string, std::string>>
         uploads; // code -> the project's key, the title
 };
 
-boomstream_api::boomstream_api(world& w) : impl_(std::make_unique<impl>(w)) {}
+boomstream_api::boomstream_api(world& state) : impl_(std::make_unique<impl>(state)) {}
 boomstream_api::~boomstream_api() = default;
 
 bool boomstream_api::serves_api_object(std::string_view object)
@@ -425,9 +429,9 @@ bool boomstream_api::serves_api_object(std::string_view object)
         objects, [&](std::string_view known) { return base::to_lower(object) == known; });
 }
 
-http::response boomstream_api::handle_request(const http::request& r, response_info& info)
+http::response boomstream_api::handle_request(const http::request& request, response_info& info)
 {
-    return impl_->handle_request(r, info);
+    return impl_->handle_request(request, info);
 }
 
 } // namespace coursegate::sandbox

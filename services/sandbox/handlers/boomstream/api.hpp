@@ -13,18 +13,18 @@
 
 namespace coursegate::sandbox {
 
-// Not thread safe; `w` must outlive it.
+// Not thread safe; `state` must outlive it.
 class boomstream_api
 {
 public:
-    explicit boomstream_api(world& w);
+    explicit boomstream_api(world& state);
     ~boomstream_api();
 
     // Does /api/{object}/… belong to Boomstream rather than to Stepik?
     static bool serves_api_object(std::string_view object);
 
     // GET or POST /api/{object}/{method}
-    http::response handle_request(const http::request& r, response_info& info);
+    http::response handle_request(const http::request& request, response_info& info);
 
 private:
     struct impl;

@@ -7,29 +7,29 @@
 namespace coursegate::sandbox {
 
 nlohmann::ordered_json violate_assumption(std::string_view id, const project& of, std::string_view method,
-    parameters p, const std::function<nlohmann::ordered_json(const parameters&)>& usual)
+    parameters input, const std::function<nlohmann::ordered_json(const parameters&)>& usual)
 {
-    const auto has_code_elsewhere = [&](const subscription& s) {
-        return s.code != p.text("code") && s.by_hash.contains(p.text("hash"));
+    const auto has_code_elsewhere = [&](const subscription& subscription) {
+        return subscription.code != input.text("code") && subscription.by_hash.contains(input.text("hash"));
     };
     if (id == "B2" && method == "ppv/addbuyer" && std::ranges::any_of(of.subscriptions(), has_code_elsewhere))
         return {{"Message", "Buyer added"}};
-    if (id == "B3" && method == "ppv/addbuyer" && p.text("email").starts_with("probe-"))
-        throw failure{"Invalid parameter value: email " + p.text("email")};
+    if (id == "B3" && method == "ppv/addbuyer" && input.text("email").starts_with("probe-"))
+        throw failure{"Invalid parameter value: email " + input.text("email")};
     if (id == "B14" && method == "ppv/delete")
         return {{"Message", "Subscription deleted"}};
     if (id == "B15" && method == "ppv/addbuyer" &&
-        std::ranges::count(of.subscriptions(), p.text("code"), &subscription::code) == 0)
+        std::ranges::count(of.subscriptions(), input.text("code"), &subscription::code) == 0)
         throw failure{"Access denied"};
     if (id == "B6" && method == "ppv/updatebuyer")
-        p.values.erase("access_expire");
-    if (const auto* s = of.find_subscription(p.text("code"));
-        id == "B16" && method == "ppv/addbuyer" && s != nullptr && p.text("activation").empty())
-        p.values["activation"] = {std::to_string(s->activation)};
+        input.values.erase("access_expire");
+    if (const auto* s = of.find_subscription(input.text("code"));
+        id == "B16" && method == "ppv/addbuyer" && s != nullptr && input.text("activation").empty())
+        input.values["activation"] = {std::to_string(s->activation)};
     if (id == "B13")
-        p.values.erase("activation");
+        input.values.erase("activation");
 
-    auto out = usual(p);
+    auto out = usual(input);
     if (id == "B4" && method == "ppv/listbuyers")
         return {{"Buyers", out["Items"]}};
     if (id == "B5" && method == "ppv/listmedia")
@@ -45,11 +45,11 @@ bool bypasses_access_check(
 {
     if (id != "B7" && id != "B11")
         return id == "B8";
-    return std::ranges::any_of(of.subscriptions(), [&](const subscription& s) {
-        const auto at = s.by_hash.find(code);
-        if (at == s.by_hash.end() || std::ranges::count(s.media, media) == 0)
+    return std::ranges::any_of(of.subscriptions(), [&](const subscription& subscription) {
+        const auto at = subscription.by_hash.find(code);
+        if (at == subscription.by_hash.end() || std::ranges::count(subscription.media, media) == 0)
             return false;
-        const auto& b = s.buyers[at->second];
+        const auto& b = subscription.buyers[at->second];
         return id == "B7" ? !b.live : b.live && b.media != media;
     });
 }

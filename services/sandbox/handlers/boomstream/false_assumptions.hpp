@@ -13,7 +13,7 @@ namespace coursegate::sandbox {
 
 // Carries out `method` ("ppv/addbuyer") through `usual`, so that the assumption `id` is false. Throws `failure`.
 nlohmann::ordered_json violate_assumption(std::string_view id, const project& of, std::string_view method,
-    parameters p, const std::function<nlohmann::ordered_json(const parameters&)>& usual);
+    parameters input, const std::function<nlohmann::ordered_json(const parameters&)>& usual);
 
 // True if the player ignores its rules, and plays the video with this code.
 bool bypasses_access_check(

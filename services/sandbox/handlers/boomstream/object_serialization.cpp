@@ -37,17 +37,18 @@ void append_xml(std::string& out, const std::string& name, const json& value)
     out += "</" + name + ">";
 }
 
-int days_left(const buyer& b)
+int days_left(const buyer& buyer)
 {
-    if (!b.expires_at)
+    if (!buyer.expires_at)
         return 0;
-    return static_cast<int>(std::chrono::ceil<std::chrono::days>(*b.expires_at - b.bought_at).count());
+    return static_cast<int>(
+        std::chrono::ceil<std::chrono::days>(*buyer.expires_at - buyer.bought_at).count());
 }
 
-json poster_json(const std::string& code, const parameters& p)
+json poster_json(const std::string& code, const parameters& input)
 {
     return json{{"Code", "P" + code.substr(1)}, {"Width", "320"}, {"Height", "180"},
-        {"Url", p.site + "/" + code + "/poster.jpg"}};
+        {"Url", input.site + "/" + code + "/poster.jpg"}};
 }
 
 std::string player_embed_html(const std::string& code)
@@ -58,72 +59,76 @@ std::string player_embed_html(const std::string& code)
 
 } // namespace
 
-json buyer_json(const buyer& b, const std::string& message, const parameters& p)
+json buyer_json(const buyer& buyer, const std::string& message, const parameters& input)
 {
-    json out{{"Hash", b.hash}, {"Email", b.email}, {"Period", days_left(b)}, {"Recovery", b.recovery},
-        {"DatePurchase", format_moscow_time(b.bought_at)},
-        {"AccessExpirationDate", format_moscow_time(b.expires_at)}};
-    if (!p.wants_json)
+    json out{{"Hash", buyer.hash}, {"Email", buyer.email}, {"Period", days_left(buyer)},
+        {"Recovery", buyer.recovery}, {"DatePurchase", format_moscow_time(buyer.bought_at)},
+        {"AccessExpirationDate", format_moscow_time(buyer.expires_at)}};
+    if (!input.wants_json)
         out = json{{"Items", json{{"Item", std::move(out)}}}};
     out["Message"] = message;
     return out;
 }
 
-json buyer_list_item_json(const buyer& b, const std::string& version)
+json buyer_list_item_json(const buyer& buyer, const std::string& version)
 {
-    json out{{"Email", b.email}, {"Phone", ""}, {"Hash", b.hash},
-        {"Period", b.expires_at ? std::to_string(days_left(b)) : ""},
-        {"AccessExpirationDate", format_moscow_time(b.expires_at)},
-        {"AccessStartDate", b.starts_at ? format_moscow_time(b.starts_at) : ""},
-        {"Recovery", std::to_string(b.recovery)}, {"DatePurchase", format_moscow_time(b.bought_at)},
+    json out{{"Email", buyer.email}, {"Phone", ""}, {"Hash", buyer.hash},
+        {"Period", buyer.expires_at ? std::to_string(days_left(buyer)) : ""},
+        {"AccessExpirationDate", format_moscow_time(buyer.expires_at)},
+        {"AccessStartDate", buyer.starts_at ? format_moscow_time(buyer.starts_at) : ""},
+        {"Recovery", std::to_string(buyer.recovery)}, {"DatePurchase", format_moscow_time(buyer.bought_at)},
         {"IsManual", "1"}};
     if (version != "1.0")
-        out["Name"] = b.name;
+        out["Name"] = buyer.name;
     return out;
 }
 
-json subscription_media_json(const media_item& m, const parameters& p)
+json subscription_media_json(const media_item& video, const parameters& input)
 {
-    json out{{"Title", m.title}, {"Code", m.code}};
-    if (p.version != "1.2") {
+    json out{{"Title", video.title}, {"Code", video.code}};
+    if (input.version != "1.2") {
         out["PublishKey"] = "";
         out["OnlineStatus"] = "";
         out["RecordStatus"] = "";
         out["Concurrent"] = "0";
     }
-    out["CreationDate"] = format_moscow_time(m.created_at);
+    out["CreationDate"] = format_moscow_time(video.created_at);
     out["Type"] = "video";
     out["Width"] = "1920";
     out["Height"] = "1080";
-    out["MediaStatus"] = m.is_processed ? "Done" : "Processing";
-    out["Duration"] = m.file.seconds;
-    out["DurationMillisecond"] = std::to_string(m.file.seconds * 1000);
-    out["PlayerCode"] = player_embed_html(m.code);
+    out["MediaStatus"] = video.is_processed ? "Done" : "Processing";
+    out["Duration"] = video.file.seconds;
+    out["DurationMillisecond"] = std::to_string(video.file.seconds * 1000);
+    out["PlayerCode"] = player_embed_html(video.code);
     out["DownloadLink"] = "";
-    out["Poster"] = poster_json(m.code, p);
+    out["Poster"] = poster_json(video.code, input);
     out["Transcodes"] = "";
     out["Adaptive"] = "1";
     return out;
 }
 
-json media_json(const media_item& m, const parameters& p)
+json media_json(const media_item& video, const parameters& input)
 {
-    return json{{"Code", m.code}, {"Title", m.title}, {"Type", "video"}, {"Width", "1920"},
-        {"Height", "1080"}, {"FileSize", std::to_string(m.file.seconds * 250'000LL)},
-        {"FileName", m.code + ".mp4"}, {"MediaStatus", m.is_processed ? "Done" : "Processing"},
-        {"Duration", m.file.seconds}, {"Description", ""}, {"CreatedAt", format_moscow_time(m.created_at)},
-        {"PlayerLink", "https://play.boomstream.com/" + m.code}, {"PlayerCode", player_embed_html(m.code)},
-        {"Poster", poster_json(m.code, p)}, {"Timeline", json{{"PreviewsVtt", ""}}}};
+    return json{{"Code", video.code}, {"Title", video.title}, {"Type", "video"}, {"Width", "1920"},
+        {"Height", "1080"}, {"FileSize", std::to_string(video.file.seconds * 250'000LL)},
+        {"FileName", video.code + ".mp4"}, {"MediaStatus", video.is_processed ? "Done" : "Processing"},
+        {"Duration", video.file.seconds}, {"Description", ""},
+        {"CreatedAt", format_moscow_time(video.created_at)},
+        {"PlayerLink", "https://play.boomstream.com/" + video.code},
+        {"PlayerCode", player_embed_html(video.code)}, {"Poster", poster_json(video.code, input)},
+        {"Timeline", json{{"PreviewsVtt", ""}}}};
 }
 
-json subscription_json(const subscription& s)
+json subscription_json(const subscription& subscription)
 {
-    return json{{"Code", s.code}, {"Name", s.name},
-        {"Type", s.kind == subscription_kind::group ? "group" : "single"}, {"SubscriptionType", s.type},
-        {"Period", s.period_days ? std::to_string(*s.period_days) : ""},
-        {"AccessExpirationDate", format_moscow_time(s.expires_at)},
-        {"Activation", std::to_string(s.activation)}, {"DeviceBan", s.bans_devices ? "1" : "0"},
-        {"AmountMedia", std::to_string(s.media.size())}};
+    return json{{"Code", subscription.code}, {"Name", subscription.name},
+        {"Type", subscription.kind == subscription_kind::group ? "group" : "single"},
+        {"SubscriptionType", subscription.type},
+        {"Period", subscription.period_days ? std::to_string(*subscription.period_days) : ""},
+        {"AccessExpirationDate", format_moscow_time(subscription.expires_at)},
+        {"Activation", std::to_string(subscription.activation)},
+        {"DeviceBan", subscription.bans_devices ? "1" : "0"},
+        {"AmountMedia", std::to_string(subscription.media.size())}};
 }
 
 std::string to_xml(const json& body)

@@ -59,19 +59,19 @@ std::optional<int> parameters::integer(const std::string& name) const
     return static_cast<int>(*value);
 }
 
-std::optional<parameters> read_parameters(const http::request& r)
+std::optional<parameters> read_parameters(const http::request& request)
 {
     parameters out;
-    out.is_post = r.method == "POST";
+    out.is_post = request.method == "POST";
     const auto add = [&](std::string name, std::string value) {
         if (name.ends_with("[]"))
             name.resize(name.size() - 2);
         out.values[std::move(name)].push_back(std::move(value));
     };
-    for (const auto& [name, value] : r.query.all())
+    for (const auto& [name, value] : request.query.all())
         add(name, value);
     if (out.is_post) {
-        const auto body = json::parse(r.body, nullptr, false);
+        const auto body = json::parse(request.body, nullptr, false);
         if (!body.is_object())
             return std::nullopt;
         for (const auto& [name, value] : body.items()) {
@@ -86,8 +86,8 @@ std::optional<parameters> read_parameters(const http::request& r)
     out.wants_json = out.is_post || out.text("format") == "json";
     if (const auto version = out.text("ver"); version == "1.1" || version == "1.2")
         out.version = version;
-    out.request_uri = r.target;
-    out.site = absolute_url(r, "");
+    out.request_uri = request.target;
+    out.site = absolute_url(request, "");
     return out;
 }
 

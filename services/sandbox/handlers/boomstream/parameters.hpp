@@ -34,6 +34,6 @@ struct parameters
 };
 
 // nullopt: the body of a POST is not a JSON object.
-std::optional<parameters> read_parameters(const http::request& r);
+std::optional<parameters> read_parameters(const http::request& request);
 
 } // namespace coursegate::sandbox

@@ -24,14 +24,14 @@ struct playback_check
 };
 
 // The real player identifies a device by a cookie. Where that is not simulated, user agent and address do.
-std::string device_of(world& w, const http::request& r)
+std::string device_of(world& state, const http::request& request)
 {
-    if (w.settings.false_assumption == "B9")
-        return w.random.next_digits(9);
-    if (w.settings.player_cookie == "unused")
-        return r.headers.get("X-Device")
-            .value_or(r.headers.get("User-Agent").value_or("") + "|" + r.remote_address);
-    const auto cookies = r.headers.get("Cookie").value_or("");
+    if (state.settings.false_assumption == "B9")
+        return state.random.next_digits(9);
+    if (state.settings.player_cookie == "unused")
+        return request.headers.get("X-Device")
+            .value_or(request.headers.get("User-Agent").value_or("") + "|" + request.remote_address);
+    const auto cookies = request.headers.get("Cookie").value_or("");
     constexpr std::string_view name = "device="; // the end of both cookies' names
     const auto at = cookies.find(name);
     return at == std::string::npos ? "" : cookies.substr(at + name.size(), 9);
@@ -46,24 +46,25 @@ void set_device_cookies(http::response& out, const std::string& device)
 
 // An empty `device` costs no activation.
 playback_check check_video_access(
-    world& w, const std::string& code, const http::request& r, std::string_view device, bool spend)
+    world& state, const std::string& code, const http::request& request, std::string_view device, bool spend)
 {
-    auto* const of = w.project_with_media(code);
+    auto* const of = state.project_with_media(code);
     if (of == nullptr || !of->find_media(code)->is_processed)
         return {};
-    const auto referrer = r.headers.get("Referer").value_or("");
-    if (!w.settings.allowed_domain.empty() && base::split_url(referrer).host != w.settings.allowed_domain)
+    const auto referrer = request.headers.get("Referer").value_or("");
+    if (!state.settings.allowed_domain.empty() &&
+        base::split_url(referrer).host != state.settings.allowed_domain)
         return {of->find_media(code), playback_result::wrong_domain};
-    const auto hash = r.query.get("id_recovery").value_or("");
-    if (bypasses_access_check(w.settings.false_assumption, *of, code, hash))
+    const auto hash = request.query.get("id_recovery").value_or("");
+    if (bypasses_access_check(state.settings.false_assumption, *of, code, hash))
         return {of->find_media(code), playback_result::plays};
-    return {of->find_media(code), of->check_playback(code, hash, device, w.now(), spend)};
+    return {of->find_media(code), of->check_playback(code, hash, device, state.now(), spend)};
 }
 
-std::string media_code_in_request(const http::request& r)
+std::string media_code_in_request(const http::request& request)
 {
-    const auto at = r.path_parameters.find("code");
-    return at == r.path_parameters.end() ? r.query.get("code").value_or("") : at->second;
+    const auto at = request.path_parameters.find("code");
+    return at == request.path_parameters.end() ? request.query.get("code").value_or("") : at->second;
 }
 
 std::string controls_html(const school& of, const media_item& video)
@@ -91,8 +92,8 @@ std::string code_form_html(const school& of)
 }
 
 // Only a page with the status 200 has the script, and so posts messages.
-http::response player_page(
-    const world& w, int status, std::string_view state, const media_item& video, const std::string& content)
+http::response player_page(const world& state, int status, std::string_view result, const media_item& video,
+    const std::string& content)
 {
     auto out = http::response::html(
         status, fmt::format(R"(<!doctype html>
@@ -100,70 +101,71 @@ http::response player_page(
 <link rel="icon" href="/page/icon.svg"><link rel="stylesheet" href="/page/player.css">{}</head>
 <body data-state="{}" data-code="{}" data-seek="{}"{}><main>{}</main></body></html>
 )",
-                    w.school.language, html_escaped(video.title),
-                    status == 200 ? R"(<script type="module" src="/page/player.js"></script>)" : "", state,
-                    html_escaped(video.code), w.settings.seek,
-                    w.settings.player_is_silent ? " data-silent" : "", content));
+                    state.school.language, html_escaped(video.title),
+                    status == 200 ? R"(<script type="module" src="/page/player.js"></script>)" : "", result,
+                    html_escaped(video.code), state.settings.seek,
+                    state.settings.player_is_silent ? " data-silent" : "", content));
     out.headers.set("Content-Security-Policy", "default-src 'self'"); // any site may frame the player
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
-http::response page_for(const world& w, const std::string& code, const playback_check& checked)
+http::response page_for(const world& state, const std::string& code, const playback_check& checked)
 {
-    const auto& of = w.school;
+    const auto& of = state.school;
     if (checked.video == nullptr)
-        return player_page(w, 404, "unknown", {.code = code, .title = code},
+        return player_page(state, 404, "unknown", {.code = code, .title = code},
             "<h1>" + of.localized("Video not found", "Видео не найдено", "Відео не знайдено") + "</h1>");
-    const auto state = base::name_of(checked.state);
+    const auto result = base::name_of(checked.state);
     if (checked.state == playback_result::wrong_domain)
-        return player_page(w, 403, state, *checked.video, "<h1>403 Forbidden</h1>");
-    return player_page(w, 200, state, *checked.video,
+        return player_page(state, 403, result, *checked.video, "<h1>403 Forbidden</h1>");
+    return player_page(state, 200, result, *checked.video,
         checked.state == playback_result::plays ? controls_html(of, *checked.video) : code_form_html(of));
 }
 
 } // namespace
 
-http::response show_player(world& w, const http::request& r, response_info& info)
+http::response show_player(world& state, const http::request& request, response_info& info)
 {
-    const auto code = media_code_in_request(r);
-    auto device = device_of(w, r);
-    const bool has_lost_cookie = device.empty() && r.query.get(exchanged_parameter);
+    const auto code = media_code_in_request(request);
+    auto device = device_of(state, request);
+    const bool has_lost_cookie = device.empty() && request.query.get(exchanged_parameter);
     const bool needs_cookie = device.empty() && !has_lost_cookie;
     if (needs_cookie)
-        device = w.random.next_digits(9);
-    auto checked = check_video_access(w, code, r, device, true);
+        device = state.random.next_digits(9);
+    auto checked = check_video_access(state, code, request, device, true);
     if (has_lost_cookie && checked.state == playback_result::plays)
         checked.state = playback_result::no_cookie;
     if (checked.video != nullptr)
         info.detail = code + " " + std::string(base::name_of(checked.state));
-    auto out = page_for(w, code, checked);
+    auto out = page_for(state, code, checked);
     if (needs_cookie && checked.state == playback_result::plays) {
-        if (w.settings.player_cookie == "required")
-            out = http::response::redirect(r.target + "&" + exchanged_parameter + "=1", 302);
+        if (state.settings.player_cookie == "required")
+            out = http::response::redirect(request.target + "&" + exchanged_parameter + "=1", 302);
         set_device_cookies(out, device);
     }
     return out;
 }
 
-http::response player_config(world& w, const http::request& r, response_info& info)
+http::response player_config(world& state, const http::request& request, response_info& info)
 {
-    const auto code = media_code_in_request(r);
-    const auto s = check_video_access(w, code, r, device_of(w, r), w.settings.config_spends_activation);
+    const auto code = media_code_in_request(request);
+    const auto checked = check_video_access(
+        state, code, request, device_of(state, request), state.settings.config_spends_activation);
     json body{{"code", code}, {"language", "ru"}, {"posters", json::array()}, {"mediaData", nullptr},
         {"entity", nullptr}, {"error", nullptr}, {"isLive", false}, {"streaming_protocol", "hls"},
         {"encrypt", true}, {"mediaType", "media"}, {"accessRestricted", nullptr}};
     int status = 200;
-    if (s.video == nullptr) {
+    if (checked.video == nullptr) {
         status = 404;
         body["error"] =
             json{{"code", 404}, {"message", "media_not_found"}, {"translate", "Видео не найдено"}};
     }
     else {
-        info.detail = code + " " + std::string(base::name_of(s.state));
-        body["entity"] = json{{"code", code}, {"title", s.video->title}};
-        if (s.state == playback_result::plays)
-            body["mediaData"] = json{{"duration", s.video->file.seconds},
+        info.detail = code + " " + std::string(base::name_of(checked.state));
+        body["entity"] = json{{"code", code}, {"title", checked.video->title}};
+        if (checked.state == playback_result::plays)
+            body["mediaData"] = json{{"duration", checked.video->file.seconds},
                 {"links", json{{"hls", "https://cdn.boomstream.example/" + code + "/master.m3u8"}}}};
         else
             body["accessRestricted"] =

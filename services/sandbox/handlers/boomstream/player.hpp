@@ -8,8 +8,8 @@ namespace coursegate::sandbox {
 
 // GET /{code}?id_recovery=… and /player.html?code=…: HTTP 200 for a video that exists, playing or
 // restricted, and 403 on a domain that is not allowed.
-http::response show_player(world& w, const http::request& r, response_info& info);
+http::response show_player(world& state, const http::request& request, response_info& info);
 // GET /{code}/config?id_recovery=…: mediaData is null without access; 404 for an unknown code.
-http::response player_config(world& w, const http::request& r, response_info& info);
+http::response player_config(world& state, const http::request& request, response_info& info);
 
 } // namespace coursegate::sandbox

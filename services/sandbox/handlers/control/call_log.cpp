@@ -9,65 +9,67 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-http::response show_counters(world& w, const http::request&)
+http::response show_counters(world& state, const http::request&)
 {
     auto calls = json::array();
-    for (const auto& [key, tally] : w.calls.counts())
+    for (const auto& [key, tally] : state.calls.counts())
         calls.push_back(json{{"target", base::name_of(key.target)}, {"path", key.path},
             {"status", key.status}, {"fault", key.fault}, {"calls", tally.calls}, {"failed", tally.failed}});
     json total, load;
-    for (const auto& [t, word] : base::enumerators<target>) {
+    for (const auto& [service, word] : base::enumerators<target>) {
         const std::string name(word);
-        const auto& l = w.calls.load_of(t);
-        total[name] = w.calls.total_calls(t);
-        load[name] = json{{"in_flight", l.in_flight}, {"most_in_flight", l.peak_in_flight},
-            {"most_per_second", l.peak_per_second}};
+        const auto& traffic = state.calls.load_of(service);
+        total[name] = state.calls.total_calls(service);
+        load[name] = json{{"in_flight", traffic.in_flight}, {"most_in_flight", traffic.peak_in_flight},
+            {"most_per_second", traffic.peak_per_second}};
     }
     return control_response(json{{"total", total}, {"load", load}, {"calls", calls}});
 }
 
-http::response clear_counters(world& w, const http::request& r)
+http::response clear_counters(world& state, const http::request& request)
 {
-    w.calls.clear();
-    return show_counters(w, r);
+    state.calls.clear();
+    return show_counters(state, request);
 }
 
-http::response list_recent_calls(world& w, const http::request& r)
+http::response list_recent_calls(world& state, const http::request& request)
 {
-    const auto limit = static_cast<std::size_t>(query_number(r, "limit").value_or(50));
+    const auto limit = static_cast<std::size_t>(query_number(request, "limit").value_or(50));
     auto out = json::array();
-    for (const auto& c : w.calls.recent()) {
+    for (const auto& call : state.calls.recent()) {
         if (out.size() >= limit)
             break;
-        out.push_back(json{{"at", base::to_iso8601(c.at)}, {"target", base::name_of(c.target)},
-            {"method", c.method}, {"path", c.path}, {"detail", c.detail}, {"status", c.status},
-            {"failed", c.failed}, {"fault", c.fault}, {"ms", static_cast<double>(c.micros) / 1000}});
+        out.push_back(json{{"at", base::to_iso8601(call.at)}, {"target", base::name_of(call.target)},
+            {"method", call.method}, {"path", call.path}, {"detail", call.detail}, {"status", call.status},
+            {"failed", call.failed}, {"fault", call.fault}, {"ms", static_cast<double>(call.micros) / 1000}});
     }
     return control_response(json{{"calls", out}});
 }
 
-http::response show_buyer_ledger(world& w, const http::request& r)
+http::response show_buyer_ledger(world& state, const http::request& request)
 {
-    const auto only = r.query.get("subscription");
+    const auto only = request.query.get("subscription");
     auto buyers = json::array();
-    for (const auto& p : w.projects())
-        for (const auto& s : p->subscriptions()) {
-            if (only && s.code != *only)
+    for (const auto& project : state.projects())
+        for (const auto& subscription : project->subscriptions()) {
+            if (only && subscription.code != *only)
                 continue;
-            for (const auto& b : s.buyers)
-                buyers.push_back(json{{"project", p->name()}, {"subscription", s.code}, {"hash", b.hash},
-                    {"email", b.email}, {"name", b.name}, {"media", b.media}, {"live", b.live},
-                    {"end", format_moscow_time(b.expires_at)}, {"end_utc", time_or_null(b.expires_at)},
-                    {"recovery", b.recovery}, {"devices", b.devices.size()}, {"created", b.created},
-                    {"refreshed", b.refreshed}, {"updated", b.updated}, {"deleted", b.deleted},
-                    {"mails", b.emails_sent}, {"bought_at", base::to_iso8601(b.bought_at)},
-                    {"updated_at", base::to_iso8601(b.updated_at)}});
+            for (const auto& buyer : subscription.buyers)
+                buyers.push_back(json{{"project", project->name()}, {"subscription", subscription.code},
+                    {"hash", buyer.hash}, {"email", buyer.email}, {"name", buyer.name},
+                    {"media", buyer.media}, {"live", buyer.live},
+                    {"end", format_moscow_time(buyer.expires_at)},
+                    {"end_utc", time_or_null(buyer.expires_at)}, {"recovery", buyer.recovery},
+                    {"devices", buyer.devices.size()}, {"created", buyer.created},
+                    {"refreshed", buyer.refreshed}, {"updated", buyer.updated}, {"deleted", buyer.deleted},
+                    {"mails", buyer.emails_sent}, {"bought_at", base::to_iso8601(buyer.bought_at)},
+                    {"updated_at", base::to_iso8601(buyer.updated_at)}});
         }
     auto passed = json::array();
-    for (const auto& c : w.classrooms())
-        for (const auto& p : c->grades.passes()) {
+    for (const auto& classroom : state.classrooms())
+        for (const auto& p : classroom->grades.passes()) {
             auto line = json_of(p);
-            line["course"] = c->course.id;
+            line["course"] = classroom->course.id;
             passed.push_back(std::move(line));
         }
     return control_response(json{{"buyers", buyers}, {"passes", passed}});
@@ -75,7 +77,7 @@ http::response show_buyer_ledger(world& w, const http::request& r)
 
 } // namespace
 
-std::vector<http::route> call_log_routes(world& w)
+std::vector<http::route> call_log_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "counters", show_counters},
@@ -83,7 +85,7 @@ std::vector<http::route> call_log_routes(world& w)
         {"GET", "calls", list_recent_calls},
         {"GET", "ledger", show_buyer_ledger},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

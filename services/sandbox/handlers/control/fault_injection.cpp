@@ -11,48 +11,48 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-json fault_json(const fault_rule& f)
+json fault_json(const fault_rule& rule)
 {
-    json out{{"id", f.id}, {"target", base::name_of(f.target)}, {"kind", base::name_of(f.kind)},
-        {"share", f.share}, {"left", f.count ? json(*f.count) : json(nullptr)}, {"path", f.path},
-        {"hits", f.hits}};
-    if (!f.body_has.empty())
-        out["body_has"] = f.body_has;
-    if (f.millis)
-        out["millis"] = *f.millis;
-    if (f.effect)
-        out["effect"] = *f.effect;
+    json out{{"id", rule.id}, {"target", base::name_of(rule.target)}, {"kind", base::name_of(rule.kind)},
+        {"share", rule.share}, {"left", rule.count ? json(*rule.count) : json(nullptr)}, {"path", rule.path},
+        {"hits", rule.hits}};
+    if (!rule.body_has.empty())
+        out["body_has"] = rule.body_has;
+    if (rule.millis)
+        out["millis"] = *rule.millis;
+    if (rule.effect)
+        out["effect"] = *rule.effect;
     return out;
 }
 
-http::response list_faults(world& w, const http::request&)
+http::response list_faults(world& state, const http::request&)
 {
     auto out = json::array();
-    for (const auto& f : w.faults.rules())
+    for (const auto& f : state.faults.rules())
         out.push_back(fault_json(f));
     return control_response(json{{"faults", out}});
 }
 
-http::response add_fault(world& w, const http::request& r)
+http::response add_fault(world& state, const http::request& request)
 {
-    fields f(r.body);
+    fields body(request.body);
     fault_rule rule;
-    rule.target = f.required_choice<target>("target");
-    rule.kind = f.required_choice<fault_kind>("kind");
-    const auto share = f.number("share", 0, 1);
-    rule.count = f.integer("count", 1, 1'000'000'000);
+    rule.target = body.required_choice<target>("target");
+    rule.kind = body.required_choice<fault_kind>("kind");
+    const auto share = body.number("share", 0, 1);
+    rule.count = body.integer("count", 1, 1'000'000'000);
     if (!share && !rule.count)
         throw bad_field("share", "share or count is required");
     rule.share = share.value_or(1.0);
-    rule.path = f.text("path").value_or("");
-    rule.body_has = f.text("body_has").value_or("");
-    if (const auto millis = f.integer("millis", 0, 3'600'000))
+    rule.path = body.text("path").value_or("");
+    rule.body_has = body.text("body_has").value_or("");
+    if (const auto millis = body.integer("millis", 0, 3'600'000))
         rule.millis = static_cast<int>(*millis);
-    rule.retry_after = static_cast<int>(f.integer("retry_after", 0, 3600).value_or(1));
-    rule.effect = f.flag("effect");
-    rule.message = f.text("message");
-    const auto seed = f.integer("seed", 0, any_id);
-    f.reject_unknown();
+    rule.retry_after = static_cast<int>(body.integer("retry_after", 0, 3600).value_or(1));
+    rule.effect = body.flag("effect");
+    rule.message = body.text("message");
+    const auto seed = body.integer("seed", 0, any_id);
+    body.reject_unknown();
     if (rule.kind == fault_kind::failed_200 && rule.target != target::boomstream)
         throw bad_field("kind", "failed_200 is Boomstream's");
     if (rule.kind == fault_kind::drop_late && rule.target != target::telegram)
@@ -61,30 +61,30 @@ http::response add_fault(world& w, const http::request& r)
         rule.target != target::stripe)
         throw bad_field("kind", "only YooKassa, Stripe and Crypto Pay send payment webhooks");
     if (seed)
-        w.faults.reseed(static_cast<std::uint64_t>(*seed));
-    const auto id = w.faults.add(std::move(rule));
+        state.faults.reseed(static_cast<std::uint64_t>(*seed));
+    const auto id = state.faults.add(std::move(rule));
     return control_response(json{{"id", id}}, 201);
 }
 
-http::response clear_faults(world& w, const http::request&)
+http::response clear_faults(world& state, const http::request&)
 {
     auto removed = json::array();
-    for (const auto& f : w.faults.clear())
+    for (const auto& f : state.faults.clear())
         removed.push_back(fault_json(f));
     return control_response(json{{"faults", json::array()}, {"removed", removed}});
 }
 
-http::response remove_fault(world& w, const http::request& r)
+http::response remove_fault(world& state, const http::request& request)
 {
-    const auto id = to_integer(r.path_parameters.at("id"));
-    if (!id || *id > std::numeric_limits<int>::max() || !w.faults.remove(static_cast<int>(*id)))
+    const auto id = to_integer(request.path_parameters.at("id"));
+    if (!id || *id > std::numeric_limits<int>::max() || !state.faults.remove(static_cast<int>(*id)))
         throw not_found_error("id", "no such fault");
-    return list_faults(w, r);
+    return list_faults(state, request);
 }
 
 } // namespace
 
-std::vector<http::route> fault_routes(world& w)
+std::vector<http::route> fault_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "faults", list_faults},
@@ -92,7 +92,7 @@ std::vector<http::route> fault_routes(world& w)
         {"DELETE", "faults", clear_faults},
         {"DELETE", "faults/{id}", remove_fault},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

@@ -11,35 +11,35 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-http::response show_game_day(world& w, const http::request&)
+http::response show_game_day(world& state, const http::request&)
 {
-    return control_response(json::parse(w.game_day.report));
+    return control_response(json::parse(state.game_day.report));
 }
 
-http::response save_game_day_report(world& w, const http::request& r)
+http::response save_game_day_report(world& state, const http::request& request)
 {
-    if (!json::accept(r.body))
+    if (!json::accept(request.body))
         throw bad_field("", "must be valid JSON");
-    w.game_day.report = r.body;
-    return control_response(json{{"is_wanted", std::exchange(w.game_day.is_requested, false)}});
+    state.game_day.report = request.body;
+    return control_response(json{{"is_wanted", std::exchange(state.game_day.is_requested, false)}});
 }
 
-http::response request_game_day(world& w, const http::request&)
+http::response request_game_day(world& state, const http::request&)
 {
-    w.game_day.is_requested = true;
+    state.game_day.is_requested = true;
     return control_response(json{{"is_wanted", true}}, 202);
 }
 
 } // namespace
 
-std::vector<http::route> game_day_routes(world& w)
+std::vector<http::route> game_day_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "game-day", show_game_day},
         {"PUT", "game-day", save_game_day_report},
         {"POST", "game-day", request_game_day},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

@@ -16,235 +16,239 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-std::int64_t number_in_path(const http::request& r, const std::string& name)
+std::int64_t number_in_path(const http::request& request, const std::string& name)
 {
-    return to_integer(r.path_parameters.at(name)).value_or(0);
+    return to_integer(request.path_parameters.at(name)).value_or(0);
 }
 
-telegram::chat& chat_in_path(world& w, const http::request& r)
+telegram::chat& chat_in_path(world& state, const http::request& request)
 {
-    return require_group(w, number_in_path(r, "chat"));
+    return require_group(state, number_in_path(request, "chat"));
 }
 
 // Turns a Telegram error in a user's action into a 409.
 template <auto call>
-http::response catch_telegram_errors(world& w, const http::request& r)
+http::response catch_telegram_errors(world& state, const http::request& request)
 try {
-    return call(w, r);
+    return call(state, request);
 }
 catch (const telegram::api_error& why) {
     throw conflict_error("chat", why.what());
 }
 
-json chat_details_json(world& w, const telegram::chat& c)
+json chat_details_json(world& state, const telegram::chat& chat)
 {
-    const telegram_json renderer(w.messenger);
-    auto out = renderer.chat_json(c.id);
-    out["owner"] = c.owner;
+    const telegram_json renderer(state.messenger);
+    auto out = renderer.chat_json(chat.id);
+    out["owner"] = chat.owner;
     out["members"] = out["requests"] = out["links"] = out["messages"] = json::array();
-    for (const auto& [id, m] : c.members)
-        out["members"].push_back(renderer.member_json(c.id, id, w.messenger.member_of(c, id)));
-    for (const auto& [id, request] : c.requests)
+    for (const auto& [id, m] : chat.members)
+        out["members"].push_back(renderer.member_json(chat.id, id, state.messenger.member_of(chat, id)));
+    for (const auto& [id, request] : chat.requests)
         out["requests"].push_back(id);
-    for (const auto& link : c.links)
+    for (const auto& link : chat.links)
         out["links"].push_back(renderer.invite_link_json(link, link.creator));
-    for (const auto& m : c.messages) {
-        auto one = renderer.message_json(m, require_bot(w, std::nullopt));
+    for (const auto& m : chat.messages) {
+        auto one = renderer.message_json(m, require_bot(state, std::nullopt));
         one["author"] = m.from; // a channel post does not name its author
         out["messages"].push_back(std::move(one));
     }
     return out;
 }
 
-http::response list_chats(world& w, const http::request&)
+http::response list_chats(world& state, const http::request&)
 {
     auto out = json::array();
-    for (const auto& [id, c] : w.messenger.groups())
-        out.push_back(telegram_json(w.messenger).chat_json(id));
+    for (const auto& [id, c] : state.messenger.groups())
+        out.push_back(telegram_json(state.messenger).chat_json(id));
     return control_response(json{{"chats", out}});
 }
 
-http::response show_chat_details(world& w, const http::request& r)
+http::response show_chat_details(world& state, const http::request& request)
 {
-    return control_response(chat_details_json(w, chat_in_path(w, r)));
+    return control_response(chat_details_json(state, chat_in_path(state, request)));
 }
 
-void check_username(world& w, const std::string& name, telegram::chat_kind kind, const telegram::chat* own)
+void check_username(
+    world& state, const std::string& name, telegram::chat_kind kind, const telegram::chat* own)
 {
     if (!name.empty() && kind == telegram::chat_kind::group)
         throw conflict_error("username", "a group must become a supergroup first");
-    if (const auto* const holder = w.messenger.find_group("@" + name); holder != nullptr && holder != own)
+    if (const auto* const holder = state.messenger.find_group("@" + name); holder != nullptr && holder != own)
         throw conflict_error("username", "this name is used by another chat");
 }
 
-http::response create_chat(world& w, const http::request& r)
+http::response create_chat(world& state, const http::request& request)
 {
     using enum telegram::chat_kind;
-    fields f(r.body);
-    const auto& owner = require_person(w, f);
-    const auto title = f.required_text("title");
-    const auto type = f.one_of("kind", {"channel", "group", "supergroup"}).value_or("channel");
-    const auto username = f.text("username").value_or("");
-    const auto people = f.integers("people");
-    const auto wanted_id = f.integer("id", -(1LL << 52), -1).value_or(0);
-    f.reject_unknown();
-    if (w.messenger.find_group(wanted_id) != nullptr)
+    fields body(request.body);
+    const auto& owner = require_person(state, body);
+    const auto title = body.required_text("title");
+    const auto type = body.one_of("kind", {"channel", "group", "supergroup"}).value_or("channel");
+    const auto username = body.text("username").value_or("");
+    const auto people = body.integers("people");
+    const auto wanted_id = body.integer("id", -(1LL << 52), -1).value_or(0);
+    body.reject_unknown();
+    if (state.messenger.find_group(wanted_id) != nullptr)
         throw conflict_error("id", "chat already exists");
     const auto kind = type == "channel" ? channel : type == "group" ? group : supergroup;
-    check_username(w, username, kind, nullptr);
+    check_username(state, username, kind, nullptr);
     for (const auto id : people)
-        require_person(w, id);
-    auto& c = w.messenger.add_chat(kind, title, owner.id, wanted_id);
-    c.username = username;
+        require_person(state, id);
+    auto& chat = state.messenger.add_chat(kind, title, owner.id, wanted_id);
+    chat.username = username;
     for (const auto id : people)
-        c.members.try_emplace(id, telegram::member{telegram::member_status::member});
-    return control_response(telegram_json(w.messenger).chat_json(c.id), 201);
+        chat.members.try_emplace(id, telegram::member{telegram::member_status::member});
+    return control_response(telegram_json(state.messenger).chat_json(chat.id), 201);
 }
 
 // Bots are notified of a new title, but not of a new username.
-http::response update_chat(world& w, const http::request& r)
+http::response update_chat(world& state, const http::request& request)
 {
-    auto& c = chat_in_path(w, r);
-    fields f(r.body);
-    const auto title = f.text("title");
-    const auto username = f.text("username").value_or(c.username);
-    f.reject_unknown();
-    check_username(w, username, c.kind, &c);
-    c.username = username;
-    if (title && *title != c.title)
-        w.messenger.rename_chat(c, *title);
-    return control_response(telegram_json(w.messenger).chat_json(c.id));
+    auto& chat = chat_in_path(state, request);
+    fields body(request.body);
+    const auto title = body.text("title");
+    const auto username = body.text("username").value_or(chat.username);
+    body.reject_unknown();
+    check_username(state, username, chat.kind, &chat);
+    chat.username = username;
+    if (title && *title != chat.title)
+        state.messenger.rename_chat(chat, *title);
+    return control_response(telegram_json(state.messenger).chat_json(chat.id));
 }
 
-http::response put_member(world& w, const http::request& r)
+http::response put_member(world& state, const http::request& request)
 {
-    auto& c = chat_in_path(w, r);
-    const auto who = number_in_path(r, "user");
-    if (w.find_telegram_account(who) == nullptr)
+    auto& chat = chat_in_path(state, request);
+    const auto who = number_in_path(request, "user");
+    if (state.find_telegram_account(who) == nullptr)
         throw not_found_error("user", "unknown Telegram ID");
-    fields f(r.body);
-    const auto by = require_person(w, f.integer("by", 1, any_id).value_or(c.owner)).id;
+    fields body(request.body);
+    const auto by = require_person(state, body.integer("by", 1, any_id).value_or(chat.owner)).id;
     using enum telegram::member_status;
     telegram::member is{
-        f.required_choice<telegram::member_status>("status", {administrator, member, left, kicked})};
-    for (const auto& right : f.texts("permissions")) {
+        body.required_choice<telegram::member_status>("status", {administrator, member, left, kicked})};
+    for (const auto& right : body.texts("permissions")) {
         if (is.status != administrator || std::ranges::count(telegram::all_rights, right) == 0)
             throw bad_field("permissions", "must be administrator rights, such as invite_users");
         is.rights.insert(right);
     }
-    f.reject_unknown();
-    if (who == c.owner)
+    body.reject_unknown();
+    if (who == chat.owner)
         throw conflict_error("user", "the status of the owner cannot be changed");
-    if (!w.messenger.member_of(c, by).is_administrator() && (by != who || is.status != left))
+    if (!state.messenger.member_of(chat, by).is_administrator() && (by != who || is.status != left))
         throw conflict_error("by", "is not an administrator");
-    if (by != who || w.messenger.member_of(c, who).is_in_chat()) // leaving ends no ban
-        w.messenger.set_member(c, who, is, by);
-    return control_response(telegram_json(w.messenger).member_json(c.id, who, w.messenger.member_of(c, who)));
+    if (by != who || state.messenger.member_of(chat, who).is_in_chat()) // leaving ends no ban
+        state.messenger.set_member(chat, who, is, by);
+    return control_response(
+        telegram_json(state.messenger).member_json(chat.id, who, state.messenger.member_of(chat, who)));
 }
 
-telegram::chat& chat_by_link(world& w, const std::string& link)
+telegram::chat& chat_by_link(world& state, const std::string& link)
 {
-    auto* const c = w.messenger.find_chat_by_link(link);
-    if (c == nullptr)
+    auto* const chat = state.messenger.find_chat_by_link(link);
+    if (chat == nullptr)
         throw not_found_error("link", "no chat has this link");
-    return *c;
+    return *chat;
 }
 
 // What a person sees of a link before joining.
-http::response preview_invite_link(world& w, const http::request& r)
+http::response preview_invite_link(world& state, const http::request& request)
 {
-    const auto url = r.query.get("link").value_or("");
-    auto& c = chat_by_link(w, url);
-    auto out = telegram_json(w.messenger).chat_json(c.id);
+    const auto url = request.query.get("link").value_or("");
+    auto& c = chat_by_link(state, url);
+    auto out = telegram_json(state.messenger).chat_json(c.id);
     const auto* const link = c.find_link(url);
     out["creates_join_request"] = link != nullptr && link->creates_join_request;
     return control_response(out);
 }
 
-http::response join_chat(world& w, const http::request& r)
+http::response join_chat(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    const auto link = f.required_text("link");
-    f.reject_unknown();
-    auto& c = chat_by_link(w, link);
-    return control_response(json{{"chat", c.id}, {"outcome", w.messenger.join_by_link(c, who, link)}});
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    const auto link = body.required_text("link");
+    body.reject_unknown();
+    auto& c = chat_by_link(state, link);
+    return control_response(json{{"chat", c.id}, {"outcome", state.messenger.join_by_link(c, who, link)}});
 }
 
-http::response resolve_request_as_user(world& w, const http::request& r)
+http::response resolve_request_as_user(world& state, const http::request& request)
 {
-    auto& c = chat_in_path(w, r);
-    fields f(r.body);
-    const auto is_approved = f.flag("approve").value_or(true);
-    f.reject_unknown();
-    w.messenger.resolve_join_request(c, c.owner, number_in_path(r, "user"), is_approved);
+    auto& chat = chat_in_path(state, request);
+    fields body(request.body);
+    const auto is_approved = body.flag("approve").value_or(true);
+    body.reject_unknown();
+    state.messenger.resolve_join_request(chat, chat.owner, number_in_path(request, "user"), is_approved);
     return control_response(json{{"approved", is_approved}});
 }
 
-http::response create_link_as_user(world& w, const http::request& r)
+http::response create_link_as_user(world& state, const http::request& request)
 {
-    auto& c = chat_in_path(w, r);
-    fields f(r.body);
+    auto& chat = chat_in_path(state, request);
+    fields body(request.body);
     telegram::invite_link link;
-    link.url = absolute_url(r, "");
-    link.creator = f.integer("by", 1, any_id).value_or(c.owner);
-    link.creates_join_request = f.flag("creates_join_request").value_or(false);
-    const auto wanted = f.text("link");
-    f.reject_unknown();
+    link.url = absolute_url(request, "");
+    link.creator = body.integer("by", 1, any_id).value_or(chat.owner);
+    link.creates_join_request = body.flag("creates_join_request").value_or(false);
+    const auto wanted = body.text("link");
+    body.reject_unknown();
     if (wanted && wanted->find("/+") == std::string::npos)
         throw bad_field("link", "must be an invite link");
-    const auto& made = w.messenger.add_invite_link(c, link);
-    c.links.back().url = wanted.value_or(made.url);
-    return control_response(telegram_json(w.messenger).invite_link_json(made, made.creator), 201);
+    const auto& made = state.messenger.add_invite_link(chat, link);
+    chat.links.back().url = wanted.value_or(made.url);
+    return control_response(telegram_json(state.messenger).invite_link_json(made, made.creator), 201);
 }
 
-http::response revoke_link_as_user(world& w, const http::request& r)
+http::response revoke_link_as_user(world& state, const http::request& request)
 {
-    auto& c = chat_in_path(w, r);
-    fields f(r.body);
-    const auto link = f.required_text("link");
-    f.reject_unknown();
+    auto& chat = chat_in_path(state, request);
+    fields body(request.body);
+    const auto link = body.required_text("link");
+    body.reject_unknown();
+    return control_response(telegram_json(state.messenger)
+            .invite_link_json(state.messenger.revoke_link(chat, chat.owner, link), chat.owner));
+}
+
+http::response post_as_user(world& state, const http::request& request)
+{
+    auto& chat = chat_in_path(state, request);
+    fields body(request.body);
+    const auto text = body.required_text("text");
+    body.reject_unknown();
     return control_response(
-        telegram_json(w.messenger).invite_link_json(w.messenger.revoke_link(c, c.owner, link), c.owner));
+        json{{"message_id",
+            state.messenger.send_user_message(chat, require_person(state, chat.owner), text).id}},
+        201);
 }
 
-http::response post_as_user(world& w, const http::request& r)
+http::response delete_post_as_user(world& state, const http::request& request)
 {
-    auto& c = chat_in_path(w, r);
-    fields f(r.body);
-    const auto text = f.required_text("text");
-    f.reject_unknown();
-    return control_response(
-        json{{"message_id", w.messenger.send_user_message(c, require_person(w, c.owner), text).id}}, 201);
-}
-
-http::response delete_post_as_user(world& w, const http::request& r)
-{
-    auto& c = chat_in_path(w, r);
-    const auto id = number_in_path(r, "post");
-    if (std::ranges::count(c.messages, id, &telegram::message::id) == 0)
+    auto& chat = chat_in_path(state, request);
+    const auto id = number_in_path(request, "post");
+    if (std::ranges::count(chat.messages, id, &telegram::message::id) == 0)
         throw not_found_error("post", "no such post");
-    w.messenger.erase_message(c, static_cast<std::int32_t>(id));
+    state.messenger.erase_message(chat, static_cast<std::int32_t>(id));
     return control_response(json{{"deleted", id}});
 }
 
 // Moves the chat's posts and requests into the past, so that a test need not wait.
-http::response backdate_chat(world& w, const http::request& r)
+http::response backdate_chat(world& state, const http::request& incoming)
 {
-    auto& c = chat_in_path(w, r);
-    fields f(r.body);
-    const std::chrono::seconds by(f.required_integer("seconds", 1, 100'000'000));
-    f.reject_unknown();
-    for (auto& m : c.messages)
+    auto& chat = chat_in_path(state, incoming);
+    fields body(incoming.body);
+    const std::chrono::seconds by(body.required_integer("seconds", 1, 100'000'000));
+    body.reject_unknown();
+    for (auto& m : chat.messages)
         m.at -= by;
-    for (auto& [id, request] : c.requests)
+    for (auto& [id, request] : chat.requests)
         request.at -= by;
     return control_response(json{{"seconds", by.count()}});
 }
 
 } // namespace
 
-std::vector<http::route> chat_routes(world& w)
+std::vector<http::route> chat_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "telegram/chats", list_chats},
@@ -261,7 +265,7 @@ std::vector<http::route> chat_routes(world& w)
         {"GET", "telegram/join", preview_invite_link},
         {"POST", "telegram/join", join_chat},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

@@ -23,12 +23,12 @@ const nlohmann::json* fields::get(const std::string& name)
 std::optional<std::int64_t> fields::integer(
     const std::string& name, std::int64_t min_value, std::int64_t max_value)
 {
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const field = get(name);
+    if (field == nullptr)
         return std::nullopt;
-    if (!v->is_number_integer())
+    if (!field->is_number_integer())
         throw bad_field(path(name), "must be an integer");
-    const auto value = v->get<std::int64_t>();
+    const auto value = field->get<std::int64_t>();
     if (value < min_value || value > max_value)
         throw bad_field(path(name), "a number from " + std::to_string(min_value) + " to " +
                                         std::to_string(max_value) + " is expected");
@@ -37,44 +37,44 @@ std::optional<std::int64_t> fields::integer(
 
 std::optional<double> fields::number(const std::string& name, double min_value, double max_value)
 {
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const value = get(name);
+    if (value == nullptr)
         return std::nullopt;
-    if (!v->is_number() || v->get<double>() < min_value || v->get<double>() > max_value)
+    if (!value->is_number() || value->get<double>() < min_value || value->get<double>() > max_value)
         throw bad_field(path(name), "a number from " + nlohmann::json(min_value).dump() + " to " +
                                         nlohmann::json(max_value).dump() + " is expected");
-    return v->get<double>();
+    return value->get<double>();
 }
 
 std::optional<bool> fields::flag(const std::string& name)
 {
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const value = get(name);
+    if (value == nullptr)
         return std::nullopt;
-    if (!v->is_boolean())
+    if (!value->is_boolean())
         throw bad_field(path(name), "true or false is expected");
-    return v->get<bool>();
+    return value->get<bool>();
 }
 
 std::optional<std::string> fields::text(const std::string& name)
 {
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const value = get(name);
+    if (value == nullptr)
         return std::nullopt;
-    if (!v->is_string())
+    if (!value->is_string())
         throw bad_field(path(name), "must be a string");
-    return v->get<std::string>();
+    return value->get<std::string>();
 }
 
 std::vector<std::int64_t> fields::integers(const std::string& name)
 {
     std::vector<std::int64_t> out;
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const value = get(name);
+    if (value == nullptr)
         return out;
-    if (!v->is_array())
+    if (!value->is_array())
         throw bad_field(path(name), "must be an array of integers");
-    for (const auto& item : *v) {
+    for (const auto& item : *value) {
         if (!item.is_number_integer())
             throw bad_field(path(name), "must be an array of integers");
         out.push_back(item.get<std::int64_t>());
@@ -85,12 +85,12 @@ std::vector<std::int64_t> fields::integers(const std::string& name)
 std::vector<std::string> fields::texts(const std::string& name)
 {
     std::vector<std::string> out;
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const value = get(name);
+    if (value == nullptr)
         return out;
-    if (!v->is_array())
+    if (!value->is_array())
         throw bad_field(path(name), "must be an array of strings");
-    for (const auto& item : *v) {
+    for (const auto& item : *value) {
         if (!item.is_string())
             throw bad_field(path(name), "must be an array of strings");
         out.push_back(item.get<std::string>());
@@ -101,12 +101,12 @@ std::vector<std::string> fields::texts(const std::string& name)
 std::vector<fields> fields::objects(const std::string& name)
 {
     std::vector<fields> out;
-    const auto* const v = get(name);
-    if (v == nullptr)
+    const auto* const value = get(name);
+    if (value == nullptr)
         return out;
-    if (!v->is_array())
+    if (!value->is_array())
         throw bad_field(path(name), "must be an array of objects");
-    for (const auto& item : *v)
+    for (const auto& item : *value)
         out.emplace_back(item, path(name) + "[" + std::to_string(out.size()) + "].");
     return out;
 }

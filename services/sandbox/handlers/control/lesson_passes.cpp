@@ -8,20 +8,20 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-http::response simulate_pass(world& w, const http::request& r)
+http::response simulate_pass(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& c = require_classroom(w, f);
-    const auto user = f.required_integer("user", 1, any_id);
-    const auto lesson_id = f.integer("lesson", 1, any_id);
-    const auto step_id = f.integer("step", 1, any_id);
-    const auto tries = static_cast<int>(f.integer("attempt_count", 1, 100).value_or(1));
-    f.reject_unknown();
+    fields body(request.body);
+    auto& classroom = require_classroom(state, body);
+    const auto user = body.required_integer("user", 1, any_id);
+    const auto lesson_id = body.integer("lesson", 1, any_id);
+    const auto step_id = body.integer("step", 1, any_id);
+    const auto tries = static_cast<int>(body.integer("attempt_count", 1, 100).value_or(1));
+    body.reject_unknown();
     if (lesson_id.has_value() == step_id.has_value())
         throw bad_field("lesson", "either lesson or step is required");
-    const auto at = w.now();
-    const auto done =
-        lesson_id ? w.pass_lesson(c, user, *lesson_id, tries) : w.pass_step(c, user, *step_id, tries);
+    const auto at = state.now();
+    const auto done = lesson_id ? state.pass_lesson(classroom, user, *lesson_id, tries)
+                                : state.pass_step(classroom, user, *step_id, tries);
     if (!done)
         throw_field_error(done.error().code == grade_errc::unknown_student ? "user"
                           : lesson_id                                      ? "lesson"
@@ -32,14 +32,14 @@ http::response simulate_pass(world& w, const http::request& r)
 }
 
 // {passes: [{user, lesson}…]} or every one of `users` × every one of `lessons`.
-http::response simulate_many_passes(world& w, const http::request& r)
+http::response simulate_many_passes(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& c = require_classroom(w, f);
-    const auto users = f.integers("users");
-    const auto lessons = f.integers("lessons");
-    auto passes = f.objects("passes");
-    f.reject_unknown();
+    fields body(request.body);
+    auto& classroom = require_classroom(state, body);
+    const auto users = body.integers("users");
+    const auto lessons = body.integers("lessons");
+    auto passes = body.objects("passes");
+    body.reject_unknown();
     if (passes.empty() == (users.empty() || lessons.empty()))
         throw bad_field("passes", "either passes, or users and lessons are required");
     std::vector<std::pair<std::int64_t, std::int64_t>> asked;
@@ -53,19 +53,19 @@ http::response simulate_many_passes(world& w, const http::request& r)
             asked.emplace_back(user, lesson_id);
     // Check all passes first, so that none is applied if one is invalid.
     for (const auto& [user, lesson_id] : asked) {
-        if (const auto* const e = c.grades.find_enrollment(user); e == nullptr || e->has_left)
+        if (const auto* const e = classroom.grades.find_enrollment(user); e == nullptr || e->has_left)
             throw not_found_error("user", "not enrolled in this course: user " + std::to_string(user));
-        const auto* const l = c.course.find_lesson(lesson_id);
-        if (l == nullptr)
+        const auto* const lesson = classroom.course.find_lesson(lesson_id);
+        if (lesson == nullptr)
             throw not_found_error(
                 "lesson", "no such lesson in the course: lesson " + std::to_string(lesson_id));
-        if (l->slots() == 0)
+        if (lesson->slots() == 0)
             throw conflict_error("lesson", "no gradable step in lesson " + std::to_string(lesson_id));
     }
-    const auto at = w.now();
+    const auto at = state.now();
     std::int64_t steps = 0, whole = 0;
     for (const auto& [user, lesson_id] : asked) {
-        const auto done = w.pass_lesson(c, user, lesson_id, 1);
+        const auto done = state.pass_lesson(classroom, user, lesson_id, 1);
         if (done) {
             steps += done->steps;
             whole += static_cast<std::int64_t>(done->lessons.size());
@@ -74,48 +74,48 @@ http::response simulate_many_passes(world& w, const http::request& r)
     return control_response(json{{"steps", steps}, {"lessons", whole}, {"at", base::to_iso8601(at)}});
 }
 
-http::response simulate_course_view(world& w, const http::request& r)
+http::response simulate_course_view(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& c = require_classroom(w, f);
-    const auto user = f.required_integer("user", 1, any_id);
-    const auto failed_step = f.integer("failed_step", 1, any_id);
-    f.reject_unknown();
-    const auto done =
-        failed_step ? c.grades.fail_step(user, *failed_step, w.now()) : c.grades.record_view(user, w.now());
+    fields body(request.body);
+    auto& classroom = require_classroom(state, body);
+    const auto user = body.required_integer("user", 1, any_id);
+    const auto failed_step = body.integer("failed_step", 1, any_id);
+    body.reject_unknown();
+    const auto done = failed_step ? classroom.grades.fail_step(user, *failed_step, state.now())
+                                  : classroom.grades.record_view(user, state.now());
     if (!done)
         throw_field_error(
             done.error().code == grade_errc::unknown_student ? "user" : "failed_step", done.error());
-    return control_response(json{{"at", base::to_iso8601(w.now())}});
+    return control_response(json{{"at", base::to_iso8601(state.now())}});
 }
 
-http::response send_for_review(world& w, const http::request& r)
+http::response send_for_review(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& c = require_classroom(w, f);
-    const auto user = f.required_integer("user", 1, any_id);
-    const auto step_id = f.required_integer("step", 1, any_id);
-    f.reject_unknown();
-    if (const auto done = c.grades.send_for_review(user, step_id, w.now()); !done)
+    fields body(request.body);
+    auto& classroom = require_classroom(state, body);
+    const auto user = body.required_integer("user", 1, any_id);
+    const auto step_id = body.required_integer("step", 1, any_id);
+    body.reject_unknown();
+    if (const auto done = classroom.grades.send_for_review(user, step_id, state.now()); !done)
         throw_field_error(done.error().code == grade_errc::unknown_student ? "user" : "step", done.error());
-    return control_response(json{{"at", base::to_iso8601(w.now())}});
+    return control_response(json{{"at", base::to_iso8601(state.now())}});
 }
 
-http::response list_passes(world& w, const http::request& r)
+http::response list_passes(world& state, const http::request& request)
 {
-    const auto only = query_number(r, "course");
-    const auto user = query_number(r, "user");
+    const auto only = query_number(request, "course");
+    const auto user = query_number(request, "user");
     if (only)
-        require_classroom(w, only);
+        require_classroom(state, only);
     auto out = json::array();
-    for (const auto& c : w.classrooms()) {
-        if (only && c->course.id != *only)
+    for (const auto& classroom : state.classrooms()) {
+        if (only && classroom->course.id != *only)
             continue;
-        for (const auto& p : c->grades.passes()) {
-            if (user && p.user != *user)
+        for (const auto& pass : classroom->grades.passes()) {
+            if (user && pass.user != *user)
                 continue;
-            auto line = json_of(p);
-            line["course"] = c->course.id;
+            auto line = json_of(pass);
+            line["course"] = classroom->course.id;
             out.push_back(std::move(line));
         }
     }
@@ -123,28 +123,28 @@ http::response list_passes(world& w, const http::request& r)
 }
 
 // Every completed lesson of every student, however it was passed.
-http::response list_progress(world& w, const http::request& r)
+http::response list_progress(world& state, const http::request& request)
 {
-    const auto& c = require_classroom(w, r);
+    const auto& classroom = require_classroom(state, request);
     auto out = json::array();
-    for (const auto& e : c.grades.enrollments()) {
-        if (e.is_teacher)
+    for (const auto& student : classroom.grades.enrollments()) {
+        if (student.is_teacher)
             continue;
         auto lessons = json::array();
-        for (const auto& s : c.course.sections())
-            for (const auto& l : s.lessons) {
-                const auto p = c.grades.lesson_progress(e, l);
+        for (const auto& s : classroom.course.sections())
+            for (const auto& lesson : s.lessons) {
+                const auto p = classroom.grades.lesson_progress(student, lesson);
                 if (p.total > 0 && p.passed == p.total)
-                    lessons.push_back(l.id);
+                    lessons.push_back(lesson.id);
             }
-        out.push_back(json{{"user", e.person->id}, {"lessons", lessons}});
+        out.push_back(json{{"user", student.person->id}, {"lessons", lessons}});
     }
-    return control_response(json{{"course", c.course.id}, {"students", out}});
+    return control_response(json{{"course", classroom.course.id}, {"students", out}});
 }
 
 } // namespace
 
-std::vector<http::route> pass_routes(world& w)
+std::vector<http::route> pass_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"POST", "pass", simulate_pass},
@@ -154,7 +154,7 @@ std::vector<http::route> pass_routes(world& w)
         {"GET", "passes", list_passes},
         {"GET", "progress", list_progress},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

@@ -14,14 +14,14 @@ http::response control_response(const json& body, int status)
     return out;
 }
 
-json time_or_null(std::optional<base::time_point> t)
+json time_or_null(std::optional<base::time_point> time)
 {
-    return t ? json(base::to_iso8601(*t)) : json(nullptr);
+    return time ? json(base::to_iso8601(*time)) : json(nullptr);
 }
 
-std::optional<std::int64_t> query_number(const http::request& r, const std::string& name)
+std::optional<std::int64_t> query_number(const http::request& request, const std::string& name)
 {
-    const auto text = r.query.get(name);
+    const auto text = request.query.get(name);
     if (!text || text->empty())
         return std::nullopt;
     const auto value = to_integer(*text);
@@ -44,43 +44,43 @@ catch (const bad_field& e) {
     return http::response::error(400, "bad_request", e.what(), e.field());
 }
 
-std::vector<http::route> control_routes(world& w, const std::vector<control_route>& all)
+std::vector<http::route> control_routes(world& state, const std::vector<control_route>& all)
 {
     std::vector<http::route> out;
     for (const auto& one : all)
         out.push_back({one.method, std::string("/control/") + one.path,
-            [&w, call = one.call](http::request& r) -> async::task<http::response> {
-                co_return with_error_handling([&] { return call(w, r); });
+            [&state, call = one.call](http::request& request) -> async::task<http::response> {
+                co_return with_error_handling([&] { return call(state, request); });
             }});
     return out;
 }
 
-classroom& require_classroom(world& w, std::optional<std::int64_t> course)
+classroom& require_classroom(world& state, std::optional<std::int64_t> course)
 {
-    auto* const out = w.find_course(course.value_or(world::sample_course));
+    auto* const out = state.find_course(course.value_or(world::sample_course));
     if (out == nullptr)
         throw not_found_error("course", "no such course: " + std::to_string(*course));
     return *out;
 }
 
-classroom& require_classroom(world& w, fields& f)
+classroom& require_classroom(world& state, fields& body)
 {
-    return require_classroom(w, f.integer("course", 1, any_id));
+    return require_classroom(state, body.integer("course", 1, any_id));
 }
 
-classroom& require_classroom(world& w, const http::request& r)
+classroom& require_classroom(world& state, const http::request& request)
 {
-    return require_classroom(w, query_number(r, "course"));
+    return require_classroom(state, query_number(request, "course"));
 }
 
-project& project_of(const world& w, const classroom& c)
+project& project_of(const world& state, const classroom& classroom)
 {
-    return *w.find_project(c.project_key);
+    return *state.find_project(classroom.project_key);
 }
 
-std::optional<base::time_point> read_timestamp(fields& f, const std::string& name)
+std::optional<base::time_point> read_timestamp(fields& body, const std::string& name)
 {
-    const auto text = f.text(name);
+    const auto text = body.text(name);
     if (!text)
         return std::nullopt;
     const auto parsed = base::parse_iso8601(*text);
@@ -89,19 +89,19 @@ std::optional<base::time_point> read_timestamp(fields& f, const std::string& nam
     return *parsed;
 }
 
-void throw_field_error(const std::string& field, const base::error& e)
+void throw_field_error(const std::string& field, const base::error& error)
 {
-    const auto message = e.code.message() + (e.detail.empty() ? "" : ": " + e.detail);
-    if (e.code == grade_errc::nothing_to_pass || e.code == grade_errc::cannot_submit ||
-        e.code == world_errc::taken)
+    const auto message = error.code.message() + (error.detail.empty() ? "" : ": " + error.detail);
+    if (error.code == grade_errc::nothing_to_pass || error.code == grade_errc::cannot_submit ||
+        error.code == world_errc::taken)
         throw conflict_error(field, message);
     throw not_found_error(field, message);
 }
 
-json json_of(const pass_record& p)
+json json_of(const pass_record& pass)
 {
-    return json{{"user", p.user}, {"lesson", p.lesson}, {"at", base::to_iso8601(p.passed_at)},
-        {"visible_at", base::to_iso8601(p.visible_at)}, {"served_at", time_or_null(p.served_at)}};
+    return json{{"user", pass.user}, {"lesson", pass.lesson}, {"at", base::to_iso8601(pass.passed_at)},
+        {"visible_at", base::to_iso8601(pass.visible_at)}, {"served_at", time_or_null(pass.served_at)}};
 }
 
 } // namespace coursegate::sandbox

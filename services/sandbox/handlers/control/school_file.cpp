@@ -24,19 +24,19 @@ std::string read_whole_file(const std::string& path)
 
 school read_school(const std::string& path)
 {
-    fields f(read_whole_file(path));
+    fields document(read_whole_file(path));
     school out;
-    out.language = f.required_text("language");
-    out.first_names = f.texts("first_names");
-    out.last_names = f.texts("last_names");
-    for (auto& item : f.objects("people")) {
+    out.language = document.required_text("language");
+    out.first_names = document.texts("first_names");
+    out.last_names = document.texts("last_names");
+    for (auto& item : document.objects("people")) {
         auto& who = out.people.emplace_back();
         who.id = item.required_integer("user", 1, any_id);
         who.first_name = item.required_text("first_name");
         who.last_name = item.required_text("last_name");
         who.email = item.required_text("email");
     }
-    for (auto& item : f.objects("courses")) {
+    for (auto& item : document.objects("courses")) {
         auto parsed = course::parse(item.required_text("outline"));
         if (std::ranges::count(out.people, parsed.owner, &person::id) == 0)
             throw bad_field("people", "the owner of a course is not among the people");
@@ -44,15 +44,15 @@ school read_school(const std::string& path)
         out.courses.push_back({std::move(parsed), item.required_text("boomstream_api_key"),
             item.flag("has_subscriptions").value_or(true)});
     }
-    for (auto& item : f.objects("images"))
+    for (auto& item : document.objects("images"))
         out.images[item.required_integer("id", 1, any_id)] = read_whole_file(item.required_text("path"));
-    for (auto& item : f.objects("videos")) {
+    for (auto& item : document.objects("videos")) {
         const auto file = std::ranges::find(sample_videos, item.required_text("name"), &sample_video::name);
         if (file == sample_videos.end())
             throw bad_field("videos", "no sample video has this name");
         out.videos[item.required_integer("id", 1, any_id)] = *file;
     }
-    f.reject_unknown();
+    document.reject_unknown();
     return out;
 }
 

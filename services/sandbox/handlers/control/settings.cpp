@@ -85,47 +85,48 @@ const std::vector<setting_spec>& setting_specs()
     return all;
 }
 
-http::response show_settings(world& w, const http::request&)
+http::response show_settings(world& state, const http::request&)
 {
     json out;
     for (const auto& k : setting_specs())
-        std::visit([&](auto field) { out[k.name] = w.settings.*field; }, k.field);
+        std::visit([&](auto field) { out[k.name] = state.settings.*field; }, k.field);
     return control_response(out);
 }
 
-http::response update_settings(world& w, const http::request& r)
+http::response update_settings(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto changed = w.settings;
-    for (const auto& k : setting_specs()) {
-        if (const auto* const number = std::get_if<int settings::*>(&k.field)) {
-            if (const auto v = f.integer(k.name, k.min, k.max))
+    fields body(request.body);
+    auto changed = state.settings;
+    for (const auto& setting : setting_specs()) {
+        if (const auto* const number = std::get_if<int settings::*>(&setting.field)) {
+            if (const auto v = body.integer(setting.name, setting.min, setting.max))
                 changed.*(*number) = static_cast<int>(*v);
         }
-        else if (const auto* const flag = std::get_if<bool settings::*>(&k.field)) {
-            if (const auto v = f.flag(k.name))
+        else if (const auto* const flag = std::get_if<bool settings::*>(&setting.field)) {
+            if (const auto v = body.flag(setting.name))
                 changed.*(*flag) = *v;
         }
-        else if (const auto v = f.text(k.name)) {
-            if (!k.choices.empty() && std::ranges::find(k.choices, *v) == k.choices.end())
-                throw bad_field(k.name, "invalid value: " + *v);
-            changed.*std::get<std::string settings::*>(k.field) = *v;
+        else if (const auto value = body.text(setting.name)) {
+            if (!setting.choices.empty() &&
+                std::ranges::find(setting.choices, *value) == setting.choices.end())
+                throw bad_field(setting.name, "invalid value: " + *value);
+            changed.*std::get<std::string settings::*>(setting.field) = *value;
         }
     }
-    f.reject_unknown();
-    w.settings = changed;
-    return show_settings(w, r);
+    body.reject_unknown();
+    state.settings = changed;
+    return show_settings(state, request);
 }
 
 } // namespace
 
-std::vector<http::route> settings_routes(world& w)
+std::vector<http::route> settings_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "settings", show_settings},
         {"PUT", "settings", update_settings},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

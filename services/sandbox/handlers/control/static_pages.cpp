@@ -68,10 +68,11 @@ std::vector<http::route> page_routes()
         {"/page/player.js", "page/player.js", "text/javascript; charset=utf-8"},
     };
     std::vector<http::route> out;
-    for (const auto& f : files) {
-        out.push_back({"GET", f.route,
-            [&f](http::request&) -> async::task<http::response> {
-                auto response = http::response::text(200, std::string(embedded_file(f.name)), f.content_type);
+    for (const auto& file : files) {
+        out.push_back({"GET", file.route,
+            [&file](http::request&) -> async::task<http::response> {
+                auto response =
+                    http::response::text(200, std::string(embedded_file(file.name)), file.content_type);
                 response.headers.set("Cache-Control", "no-cache");
                 response.headers.set("X-Content-Type-Options", "nosniff");
                 // The phone shows Mini Apps and the posters of posts, which have other origins.
@@ -83,8 +84,8 @@ std::vector<http::route> page_routes()
     for (const auto& video : sample_videos) {
         const auto path = fmt::format("videos/{}.mp4", video.name);
         out.push_back({"GET", "/" + path,
-            [file = embedded_file(path)](http::request& r) -> async::task<http::response> {
-                co_return video_response(file, r.headers.get("Range").value_or(""));
+            [file = embedded_file(path)](http::request& request) -> async::task<http::response> {
+                co_return video_response(file, request.headers.get("Range").value_or(""));
             }});
     }
     return out;

@@ -14,44 +14,44 @@ namespace {
 
 constexpr std::int64_t max_students = 200'000;
 
-int count_passable_lessons(const course& c)
+int count_passable_lessons(const course& outline)
 {
     int out = 0;
-    for (const auto& s : c.sections())
+    for (const auto& s : outline.sections())
         for (const auto& l : s.lessons)
             out += l.slots() > 0 ? 1 : 0;
     return out;
 }
 
-world::student_request parse_student_request(fields& f, const course& of)
+world::student_request parse_student_request(fields& body, const course& of)
 {
     world::student_request out;
-    out.klass = f.integer("klass", 1, any_id).value_or(0);
-    out.is_teacher = f.flag("is_teacher").value_or(false);
-    out.viewed = f.flag("viewed").value_or(false);
+    out.klass = body.integer("klass", 1, any_id).value_or(0);
+    out.is_teacher = body.flag("is_teacher").value_or(false);
+    out.viewed = body.flag("viewed").value_or(false);
     const auto all = count_passable_lessons(of);
-    if (const auto lessons = f.integer("passed_lessons", 0, all))
+    if (const auto lessons = body.integer("passed_lessons", 0, all))
         out.passed_lessons = static_cast<int>(*lessons);
-    if (const auto share = f.number("passed_share", 0, 1))
+    if (const auto share = body.number("passed_share", 0, 1))
         out.passed_lessons = static_cast<int>(std::lround(*share * all));
-    out.joined_at = read_timestamp(f, "date_joined");
-    out.viewed_at = read_timestamp(f, "last_viewed");
+    out.joined_at = read_timestamp(body, "date_joined");
+    out.viewed_at = read_timestamp(body, "last_viewed");
     return out;
 }
 
-http::response add_students(world& w, const http::request& r)
+http::response add_students(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& c = require_classroom(w, f);
-    const auto count = f.integer("count", 1, max_students);
-    const auto for_all = parse_student_request(f, c.course);
-    auto list = f.objects("list");
-    f.reject_unknown();
+    fields body(request.body);
+    auto& classroom = require_classroom(state, body);
+    const auto count = body.integer("count", 1, max_students);
+    const auto for_all = parse_student_request(body, classroom.course);
+    auto list = body.objects("list");
+    body.reject_unknown();
     if (count.has_value() == !list.empty())
         throw bad_field("count", "either count or list is required");
     std::vector<world::student_request> asked;
     for (auto& item : list) {
-        auto one = parse_student_request(item, c.course);
+        auto one = parse_student_request(item, classroom.course);
         if (!item.has("klass"))
             one.klass = for_all.klass;
         if (!item.has("passed_lessons") && !item.has("passed_share"))
@@ -68,112 +68,120 @@ http::response add_students(world& w, const http::request& r)
         asked.push_back(for_all);
     auto students = json::array();
     for (const auto& one : asked) {
-        const auto& e = w.add_student(c, one);
+        const auto& e = state.add_student(classroom, one);
         students.push_back(json{{"user", e.person->id}, {"email", e.person->email},
             {"first_name", e.person->first_name}, {"last_name", e.person->last_name}});
     }
-    return control_response(json{{"course", c.course.id}, {"students", students}}, 201);
+    return control_response(json{{"course", classroom.course.id}, {"students", students}}, 201);
 }
 
-http::response list_students(world& w, const http::request& r)
+http::response list_students(world& state, const http::request& request)
 {
-    const auto& c = require_classroom(w, r);
-    const auto limit = static_cast<std::size_t>(query_number(r, "limit").value_or(100));
-    const auto offset = static_cast<std::size_t>(query_number(r, "offset").value_or(0));
-    grade_query q;
-    q.search = r.query.get("q").value_or("");
-    q.is_teacher = false;
-    q.include_unlisted = true;
-    q.page_size = static_cast<int>(c.grades.enrollments().size()) + 1;
-    const auto rows = c.grades.select_page(q).rows;
+    const auto& classroom = require_classroom(state, request);
+    const auto limit = static_cast<std::size_t>(query_number(request, "limit").value_or(100));
+    const auto offset = static_cast<std::size_t>(query_number(request, "offset").value_or(0));
+    grade_query query;
+    query.search = request.query.get("q").value_or("");
+    query.is_teacher = false;
+    query.include_unlisted = true;
+    query.page_size = static_cast<int>(classroom.grades.enrollments().size()) + 1;
+    const auto rows = classroom.grades.select_page(query).rows;
     auto out = json::array();
     for (auto i = offset; i < rows.size() && i - offset < limit; ++i) {
-        const auto& e = c.grades.enrollments()[rows[i]];
+        const auto& student = classroom.grades.enrollments()[rows[i]];
         int passed = 0;
-        for (const auto& s : c.course.sections())
+        for (const auto& s : classroom.course.sections())
             for (const auto& l : s.lessons) {
-                const auto p = c.grades.lesson_progress(e, l);
+                const auto p = classroom.grades.lesson_progress(student, l);
                 passed += p.total > 0 && p.passed == p.total ? 1 : 0;
             }
-        out.push_back(json{{"user", e.person->id}, {"name", e.person->first_name + " " + e.person->last_name},
-            {"email", e.person->email}, {"passed_lessons", passed},
-            {"last_viewed", time_or_null(e.viewed_at)}});
+        out.push_back(json{{"user", student.person->id},
+            {"name", student.person->first_name + " " + student.person->last_name},
+            {"email", student.person->email}, {"passed_lessons", passed},
+            {"last_viewed", time_or_null(student.viewed_at)}});
     }
-    return control_response(json{{"course", c.course.id}, {"total", rows.size()}, {"students", out}});
+    return control_response(json{{"course", classroom.course.id}, {"total", rows.size()}, {"students", out}});
 }
 
 // What the codes of this student's buyers (found by email, or by the code given) open right now.
 json playable_videos_json(
-    const world& w, const classroom& c, const std::string& email, const std::string& code)
+    const world& state, const classroom& classroom, const std::string& email, const std::string& code)
 {
-    auto& p = project_of(w, c);
+    auto& project = project_of(state, classroom);
     auto out = json::array();
-    for (const auto& s : p.subscriptions()) {
-        for (const auto& b : s.buyers) {
-            if (!b.live || (b.email != email && (code.empty() || b.hash != without_hyphens(code))))
+    for (const auto& subscription : project.subscriptions()) {
+        for (const auto& buyer : subscription.buyers) {
+            if (!buyer.live ||
+                (buyer.email != email && (code.empty() || buyer.hash != without_hyphens(code))))
                 continue;
             auto videos = json::array();
-            for (const auto& media : s.media) {
-                const auto* const m = p.find_media(media);
-                if (m != nullptr &&
-                    p.check_playback(media, b.hash, "", w.now(), false) == playback_result::plays &&
-                    (s.kind == subscription_kind::group || b.media == media))
-                    videos.push_back(json{{"media", media}, {"lesson", m->lesson}, {"title", m->title}});
+            for (const auto& media : subscription.media) {
+                const auto* const video = project.find_media(media);
+                if (video != nullptr &&
+                    project.check_playback(media, buyer.hash, "", state.now(), false) ==
+                        playback_result::plays &&
+                    (subscription.kind == subscription_kind::group || buyer.media == media))
+                    videos.push_back(
+                        json{{"media", media}, {"lesson", video->lesson}, {"title", video->title}});
             }
-            out.push_back(json{{"subscription", s.code}, {"name", s.name},
-                {"kind", s.kind == subscription_kind::group ? "group" : "single"}, {"hash", b.hash},
-                {"end", format_moscow_time(b.expires_at)}, {"recovery", b.recovery}, {"videos", videos}});
+            out.push_back(json{{"subscription", subscription.code}, {"name", subscription.name},
+                {"kind", subscription.kind == subscription_kind::group ? "group" : "single"},
+                {"hash", buyer.hash}, {"end", format_moscow_time(buyer.expires_at)},
+                {"recovery", buyer.recovery}, {"videos", videos}});
         }
     }
     return out;
 }
 
-http::response show_student(world& w, const http::request& r)
+http::response show_student(world& state, const http::request& request)
 {
-    const auto& c = require_classroom(w, r);
-    const auto* const e = c.grades.find_enrollment(to_integer(r.path_parameters.at("user")).value_or(0));
-    if (e == nullptr)
+    const auto& classroom = require_classroom(state, request);
+    const auto* const student =
+        classroom.grades.find_enrollment(to_integer(request.path_parameters.at("user")).value_or(0));
+    if (student == nullptr)
         throw not_found_error("user", "not enrolled in this course");
     auto lessons = json::array();
-    for (const auto& s : c.course.sections())
-        for (const auto& l : s.lessons) {
-            const auto p = c.grades.lesson_progress(*e, l);
+    for (const auto& s : classroom.course.sections())
+        for (const auto& lesson : s.lessons) {
+            const auto progress = classroom.grades.lesson_progress(*student, lesson);
             auto steps = json::array();
-            for (const auto& st : l.steps)
-                if (st.slot >= 0 && e->passed.test(st.slot))
-                    steps.push_back(st.id);
-            lessons.push_back(
-                json{{"lesson", l.id}, {"passed", p.passed}, {"total", p.total}, {"passed_steps", steps}});
+            for (const auto& step : lesson.steps)
+                if (step.slot >= 0 && student->passed.test(step.slot))
+                    steps.push_back(step.id);
+            lessons.push_back(json{{"lesson", lesson.id}, {"passed", progress.passed},
+                {"total", progress.total}, {"passed_steps", steps}});
         }
-    return control_response(
-        json{{"user", e->person->id}, {"name", e->person->first_name + " " + e->person->last_name},
-            {"email", e->person->email}, {"enrolled", !e->has_left}, {"is_teacher", e->is_teacher},
-            {"on_pages", e->on_pages}, {"date_joined", base::to_iso8601(e->joined_at)},
-            {"last_viewed", time_or_null(e->viewed_at)}, {"lessons", lessons},
-            {"access", playable_videos_json(w, c, e->person->email, r.query.get("code").value_or(""))}});
+    return control_response(json{{"user", student->person->id},
+        {"name", student->person->first_name + " " + student->person->last_name},
+        {"email", student->person->email}, {"enrolled", !student->has_left},
+        {"is_teacher", student->is_teacher}, {"on_pages", student->on_pages},
+        {"date_joined", base::to_iso8601(student->joined_at)},
+        {"last_viewed", time_or_null(student->viewed_at)}, {"lessons", lessons},
+        {"access", playable_videos_json(
+                       state, classroom, student->person->email, request.query.get("code").value_or(""))}});
 }
 
-http::response update_student(world& w, const http::request& r)
+http::response update_student(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& c = require_classroom(w, f);
+    fields body(request.body);
+    auto& classroom = require_classroom(state, body);
     gradebook::row_change asked;
-    asked.enrolled = f.flag("enrolled");
-    asked.is_teacher = f.flag("is_teacher");
-    asked.on_pages = f.flag("on_pages");
-    f.reject_unknown();
-    const auto user = to_integer(r.path_parameters.at("user")).value_or(0);
-    const auto done = c.grades.update_enrollment(user, asked, w.now());
+    asked.enrolled = body.flag("enrolled");
+    asked.is_teacher = body.flag("is_teacher");
+    asked.on_pages = body.flag("on_pages");
+    body.reject_unknown();
+    const auto user = to_integer(request.path_parameters.at("user")).value_or(0);
+    const auto done = classroom.grades.update_enrollment(user, asked, state.now());
     if (!done)
         throw_field_error("user", done.error());
-    const auto& e = *c.grades.find_enrollment(user);
+    const auto& e = *classroom.grades.find_enrollment(user);
     return control_response(json{{"user", user}, {"enrolled", !e.has_left}, {"is_teacher", e.is_teacher},
         {"on_pages", e.on_pages}, {"date_joined", base::to_iso8601(e.joined_at)}});
 }
 
 } // namespace
 
-std::vector<http::route> student_routes(world& w)
+std::vector<http::route> student_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "students", list_students},
@@ -181,7 +189,7 @@ std::vector<http::route> student_routes(world& w)
         {"GET", "students/{user}", show_student},
         {"PUT", "students/{user}", update_student},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

@@ -13,86 +13,89 @@ BOOST_DEFINE_ENUM_CLASS(video_state, ready, processing, deleted)
 
 namespace {
 
-http::response show_subscriptions(world& w, const http::request& r)
+http::response show_subscriptions(world& state, const http::request& request)
 {
-    const auto& c = require_classroom(w, r);
-    const auto& p = project_of(w, c);
+    const auto& classroom = require_classroom(state, request);
+    const auto& project = project_of(state, classroom);
     auto all = json::array();
-    for (const auto& s : p.subscriptions()) {
-        const auto live = std::ranges::count(s.buyers, true, &buyer::live);
-        all.push_back(json{{"subscription", s.code}, {"name", s.name},
-            {"kind", s.kind == subscription_kind::group ? "group" : "single"}, {"media", s.media},
-            {"buyers", live}});
+    for (const auto& subscription : project.subscriptions()) {
+        const auto live = std::ranges::count(subscription.buyers, true, &buyer::live);
+        all.push_back(json{{"subscription", subscription.code}, {"name", subscription.name},
+            {"kind", subscription.kind == subscription_kind::group ? "group" : "single"},
+            {"media", subscription.media}, {"buyers", live}});
     }
     auto lessons = json::array();
-    for (const auto& s : c.course.sections())
-        for (const auto& l : s.lessons)
-            lessons.push_back(json{{"lesson", l.id}, {"title", l.title}, {"media", w.media_code(p, l.id)},
-                {"subscription", w.lesson_subscription_code(p, l.id)}});
-    return control_response(
-        json{{"group", w.group_subscription_code(p)}, {"lessons", lessons}, {"subscriptions", all}});
+    for (const auto& s : classroom.course.sections())
+        for (const auto& lesson : s.lessons)
+            lessons.push_back(json{{"lesson", lesson.id}, {"title", lesson.title},
+                {"media", state.media_code(project, lesson.id)},
+                {"subscription", state.lesson_subscription_code(project, lesson.id)}});
+    return control_response(json{
+        {"group", state.group_subscription_code(project)}, {"lessons", lessons}, {"subscriptions", all}});
 }
 
-http::response add_subscription(world& w, const http::request& r)
+http::response add_subscription(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& p = project_of(w, require_classroom(w, f));
-    subscription s;
-    s.code = f.required_text("code");
-    const bool fits = s.code.size() == 8 &&
-                      std::ranges::all_of(s.code, [](unsigned char ch) { return std::isalnum(ch) != 0; });
+    fields body(request.body);
+    auto& project = project_of(state, require_classroom(state, body));
+    subscription subscription;
+    subscription.code = body.required_text("code");
+    const bool fits =
+        subscription.code.size() == 8 &&
+        std::ranges::all_of(subscription.code, [](unsigned char ch) { return std::isalnum(ch) != 0; });
     if (!fits)
         throw bad_field("code", "must be 8 characters [A-Za-z0-9]");
-    s.name = f.text("name").value_or(s.code);
-    const auto kind = f.one_of("kind", {"group", "single"}).value_or("group");
-    s.kind = kind == "group" ? subscription_kind::group : subscription_kind::single;
-    s.media = f.texts("media");
-    if (const auto activation = f.integer("activation", 0, 1'000'000))
-        s.activation = static_cast<int>(*activation);
-    if (const auto period = f.integer("period", 1, 100'000))
-        s.period_days = static_cast<int>(*period);
-    f.reject_unknown();
-    for (const auto& media : s.media)
-        if (p.find_media(media) == nullptr)
+    subscription.name = body.text("name").value_or(subscription.code);
+    const auto kind = body.one_of("kind", {"group", "single"}).value_or("group");
+    subscription.kind = kind == "group" ? subscription_kind::group : subscription_kind::single;
+    subscription.media = body.texts("media");
+    if (const auto activation = body.integer("activation", 0, 1'000'000))
+        subscription.activation = static_cast<int>(*activation);
+    if (const auto period = body.integer("period", 1, 100'000))
+        subscription.period_days = static_cast<int>(*period);
+    body.reject_unknown();
+    for (const auto& media : subscription.media)
+        if (project.find_media(media) == nullptr)
             throw not_found_error("media", "no such video: " + media);
-    s.created_at = w.now();
-    const json out{{"subscription", s.code}, {"kind", kind}, {"media", s.media}};
-    p.add_subscription(std::move(s));
+    subscription.created_at = state.now();
+    const json out{{"subscription", subscription.code}, {"kind", kind}, {"media", subscription.media}};
+    project.add_subscription(std::move(subscription));
     return control_response(out, 201);
 }
 
-http::response set_video(world& w, const http::request& r)
+http::response set_video(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& p = project_of(w, require_classroom(w, f));
-    const auto state = f.required_choice<video_state>("state");
-    f.reject_unknown();
-    const auto& code = r.path_parameters.at("code");
-    const auto* const known = p.find_media(code);
-    auto video = known != nullptr ? *known : media_item{.code = code, .title = code, .created_at = w.now()};
-    video.is_processed = state == video_state::ready;
-    if (state == video_state::deleted)
-        p.remove_media(code);
+    fields body(request.body);
+    auto& project = project_of(state, require_classroom(state, body));
+    const auto wanted = body.required_choice<video_state>("state");
+    body.reject_unknown();
+    const auto& code = request.path_parameters.at("code");
+    const auto* const known = project.find_media(code);
+    auto video =
+        known != nullptr ? *known : media_item{.code = code, .title = code, .created_at = state.now()};
+    video.is_processed = wanted == video_state::ready;
+    if (wanted == video_state::deleted)
+        project.remove_media(code);
     else
-        p.add_media(std::move(video));
-    return control_response(json{{"media", code}, {"state", base::name_of(state)}});
+        project.add_media(std::move(video));
+    return control_response(json{{"media", code}, {"state", base::name_of(wanted)}});
 }
 
-http::response rotate_key(world& w, const http::request& r)
+http::response rotate_key(world& state, const http::request& request)
 {
-    fields f(r.body);
-    auto& p = project_of(w, require_classroom(w, f));
-    const auto key = f.required_text("boomstream_api_key");
-    f.reject_unknown();
-    if (w.find_project(key) != nullptr)
+    fields body(request.body);
+    auto& project = project_of(state, require_classroom(state, body));
+    const auto key = body.required_text("boomstream_api_key");
+    body.reject_unknown();
+    if (state.find_project(key) != nullptr)
         throw bad_field("boomstream_api_key", "is the key of a project already");
-    w.rotate_project_key(p, key);
+    state.rotate_project_key(project, key);
     return control_response(json{{"boomstream_api_key", key}});
 }
 
 } // namespace
 
-std::vector<http::route> subscription_routes(world& w)
+std::vector<http::route> subscription_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "subscriptions", show_subscriptions},
@@ -100,7 +103,7 @@ std::vector<http::route> subscription_routes(world& w)
         {"POST", "project/rotate-key", rotate_key},
         {"PUT", "videos/{code}", set_video},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

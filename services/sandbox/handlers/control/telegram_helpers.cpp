@@ -4,58 +4,60 @@ namespace coursegate::sandbox {
 
 using json = nlohmann::ordered_json;
 
-const telegram::account& require_person(world& w, std::int64_t id)
+const telegram::account& require_person(world& state, std::int64_t id)
 {
-    const auto* const a = w.find_telegram_account(id);
-    if (a == nullptr || a->is_bot)
+    const auto* const account = state.find_telegram_account(id);
+    if (account == nullptr || account->is_bot)
         throw not_found_error("user", "unknown Telegram ID: " + std::to_string(id));
-    return *a;
+    return *account;
 }
 
-const telegram::account& require_person(world& w, fields& f)
+const telegram::account& require_person(world& state, fields& body)
 {
-    return require_person(w, f.required_integer("user", 1, any_id));
+    return require_person(state, body.required_integer("user", 1, any_id));
 }
 
-telegram::bot& require_bot(world& w, std::optional<std::int64_t> id)
+telegram::bot& require_bot(world& state, std::optional<std::int64_t> id)
 {
-    auto* const b = w.messenger.find_bot(id.value_or(telegram::messenger::first_bot));
-    if (b == nullptr)
+    auto* const bot = state.messenger.find_bot(id.value_or(telegram::messenger::first_bot));
+    if (bot == nullptr)
         throw not_found_error("bot", "no such bot");
-    return *b;
+    return *bot;
 }
 
-telegram::bot& require_bot(world& w, fields& f)
+telegram::bot& require_bot(world& state, fields& body)
 {
-    return require_bot(w, f.integer("bot", 1, any_id));
+    return require_bot(state, body.integer("bot", 1, any_id));
 }
 
-telegram::chat& require_group(world& w, std::int64_t id)
+telegram::chat& require_group(world& state, std::int64_t id)
 {
-    auto* const c = w.messenger.find_group(id);
-    if (c == nullptr)
+    auto* const chat = state.messenger.find_group(id);
+    if (chat == nullptr)
         throw not_found_error("chat", "no such group");
-    return *c;
+    return *chat;
 }
 
-telegram::chat& resolve_chat(world& w, fields& f, const telegram::account& who)
+telegram::chat& resolve_chat(world& state, fields& body, const telegram::account& who)
 {
-    const auto id = f.integer("chat", -any_id, -1);
-    auto& peer_bot = require_bot(w, f);
+    const auto id = body.integer("chat", -any_id, -1);
+    auto& peer_bot = require_bot(state, body);
     if (!id)
-        return w.messenger.ensure_private_chat(who, peer_bot);
-    auto& c = require_group(w, *id);
-    if (!w.messenger.member_of(c, who.id).is_in_chat())
+        return state.messenger.ensure_private_chat(who, peer_bot);
+    auto& chat = require_group(state, *id);
+    if (!state.messenger.member_of(chat, who.id).is_in_chat())
         throw conflict_error("user", "not in this group");
-    if (c.upgraded_to != 0)
-        throw conflict_error("chat", "the group was upgraded to supergroup " + std::to_string(c.upgraded_to));
-    return c;
+    if (chat.upgraded_to != 0)
+        throw conflict_error(
+            "chat", "the group was upgraded to supergroup " + std::to_string(chat.upgraded_to));
+    return chat;
 }
 
-json json_of(const telegram::button_press& p)
+json json_of(const telegram::button_press& press)
 {
-    return {{"press", p.id}, {"at", base::to_iso8601(p.at)}, {"answered_at", time_or_null(p.answered_at)},
-        {"text", p.text}, {"alert", p.is_alert}, {"url", p.url}};
+    return {{"press", press.id}, {"at", base::to_iso8601(press.at)},
+        {"answered_at", time_or_null(press.answered_at)}, {"text", press.text}, {"alert", press.is_alert},
+        {"url", press.url}};
 }
 
 } // namespace coursegate::sandbox

@@ -6,14 +6,14 @@
 
 namespace coursegate::sandbox {
 
-const telegram::account& require_person(world& w, std::int64_t id);
-const telegram::account& require_person(world& w, fields& f);
-telegram::bot& require_bot(world& w, std::optional<std::int64_t> id); // nullopt: @sandbox_bot
-telegram::bot& require_bot(world& w, fields& f);
-telegram::chat& require_group(world& w, std::int64_t id);
+const telegram::account& require_person(world& state, std::int64_t id);
+const telegram::account& require_person(world& state, fields& body);
+telegram::bot& require_bot(world& state, std::optional<std::int64_t> id); // nullopt: @sandbox_bot
+telegram::bot& require_bot(world& state, fields& body);
+telegram::chat& require_group(world& state, std::int64_t id);
 // The group in `chat`, else the person's chat with the bot.
-telegram::chat& resolve_chat(world& w, fields& f, const telegram::account& who);
+telegram::chat& resolve_chat(world& state, fields& body, const telegram::account& who);
 
-nlohmann::ordered_json json_of(const telegram::button_press& p);
+nlohmann::ordered_json json_of(const telegram::button_press& press);
 
 } // namespace coursegate::sandbox

@@ -17,107 +17,110 @@ namespace {
     throw bad_field(field, why.what());
 }
 
-void require_not_blocked(const telegram::chat& c)
+void require_not_blocked(const telegram::chat& chat)
 {
-    if (c.kind == telegram::chat_kind::private_chat &&
-        c.members.begin()->second.status == telegram::member_status::kicked)
+    if (chat.kind == telegram::chat_kind::private_chat &&
+        chat.members.begin()->second.status == telegram::member_status::kicked)
         throw conflict_error("user", "has blocked the bot and must unblock it first");
 }
 
-json account_json(const telegram::account& a)
+json account_json(const telegram::account& account)
 {
-    return {{"user", a.id}, {"first_name", a.first_name}, {"last_name", a.last_name},
-        {"username", a.username}, {"language_code", a.language}, {"phone", a.phone},
-        {"deactivated", a.is_deactivated}};
+    return {{"user", account.id}, {"first_name", account.first_name}, {"last_name", account.last_name},
+        {"username", account.username}, {"language_code", account.language}, {"phone", account.phone},
+        {"deactivated", account.is_deactivated}};
 }
 
-http::response add_user(world& w, const http::request& r)
+http::response add_user(world& state, const http::request& request)
 {
-    fields f(r.body);
-    telegram::account a;
-    if (const auto student = f.integer("student", 1, any_id - world::telegram_offset)) {
-        if (w.find_person(*student) == nullptr)
+    fields body(request.body);
+    telegram::account account;
+    if (const auto student = body.integer("student", 1, any_id - world::telegram_offset)) {
+        if (state.find_person(*student) == nullptr)
             throw not_found_error("student", "unknown Stepik ID");
-        a = require_person(w, world::telegram_offset + *student);
+        account = require_person(state, world::telegram_offset + *student);
     }
-    else if (const auto id = f.integer("user", 1, (1LL << 52) - 1)) {
-        const auto* const known = w.find_telegram_account(*id);
+    else if (const auto id = body.integer("user", 1, (1LL << 52) - 1)) {
+        const auto* const known = state.find_telegram_account(*id);
         if (known != nullptr && known->is_bot)
             throw conflict_error("user", "this is a bot");
         if (known != nullptr)
-            a = *known;
-        a.id = *id;
+            account = *known;
+        account.id = *id;
     }
-    a.first_name = f.text("first_name").value_or(a.first_name.empty() ? "Somebody" : a.first_name);
-    a.last_name = f.text("last_name").value_or(a.last_name);
-    a.username = f.text("username").value_or(a.username);
-    a.language = f.text("language_code").value_or(a.language);
-    a.phone = f.text("phone").value_or(a.phone.empty() ? "79990000000" : a.phone);
-    a.is_deactivated = f.flag("deactivated").value_or(a.is_deactivated);
-    a.gifts = f.one_of("gifts", {"accepted", "declined", "unavailable"}).value_or(a.gifts);
-    f.reject_unknown();
-    return control_response(account_json(w.messenger.add_account(std::move(a))), 201);
+    account.first_name =
+        body.text("first_name").value_or(account.first_name.empty() ? "Somebody" : account.first_name);
+    account.last_name = body.text("last_name").value_or(account.last_name);
+    account.username = body.text("username").value_or(account.username);
+    account.language = body.text("language_code").value_or(account.language);
+    account.phone = body.text("phone").value_or(account.phone.empty() ? "79990000000" : account.phone);
+    account.is_deactivated = body.flag("deactivated").value_or(account.is_deactivated);
+    account.gifts = body.one_of("gifts", {"accepted", "declined", "unavailable"}).value_or(account.gifts);
+    body.reject_unknown();
+    return control_response(account_json(state.messenger.add_account(std::move(account))), 201);
 }
 
-json account_json(const world& w, const telegram::bot& b)
+json account_json(const world& state, const telegram::bot& bot)
 {
-    const auto& a = *w.messenger.find_account(b.id);
-    return {{"bot", b.id}, {"username", a.username}, {"first_name", a.first_name}, {"token", b.token},
-        {"waiting_updates", b.updates.waiting().size()}, {"polls", b.polling.waiting != 0},
-        {"stars", b.balance()}, {"webhook", b.webhook ? json(b.webhook->url) : json(nullptr)}};
+    const auto& a = *state.messenger.find_account(bot.id);
+    return {{"bot", bot.id}, {"username", a.username}, {"first_name", a.first_name}, {"token", bot.token},
+        {"waiting_updates", bot.updates.waiting().size()}, {"polls", bot.polling.waiting != 0},
+        {"stars", bot.balance()}, {"webhook", bot.webhook ? json(bot.webhook->url) : json(nullptr)}};
 }
 
-http::response list_bots(world& w, const http::request&)
+http::response list_bots(world& state, const http::request&)
 {
     auto out = json::array();
-    for (const auto& [id, b] : w.messenger.bots())
-        out.push_back(account_json(w, b));
+    for (const auto& [id, b] : state.messenger.bots())
+        out.push_back(account_json(state, b));
     return control_response(json{{"bots", out}, {"signature_public_key", signature_public_key()}});
 }
 
-http::response add_bot(world& w, const http::request& r)
+http::response add_bot(world& state, const http::request& request)
 {
-    fields f(r.body);
-    telegram::account a;
-    a.username = f.required_text("username");
-    a.first_name = f.text("first_name").value_or(a.username);
-    a.id = telegram::messenger::first_bot;
-    while (w.messenger.find_account(a.id) != nullptr)
-        ++a.id;
-    const auto reads_groups = f.flag("reads_groups").value_or(false);
-    const auto given = f.text("token");
-    f.reject_unknown();
-    auto token = std::to_string(a.id) + ":" + a.username + "-token-known-to-everyone";
+    fields body(request.body);
+    telegram::account account;
+    account.username = body.required_text("username");
+    account.first_name = body.text("first_name").value_or(account.username);
+    account.id = telegram::messenger::first_bot;
+    while (state.messenger.find_account(account.id) != nullptr)
+        ++account.id;
+    const auto reads_groups = body.flag("reads_groups").value_or(false);
+    const auto given = body.text("token");
+    body.reject_unknown();
+    auto token = std::to_string(account.id) + ":" + account.username + "-token-known-to-everyone";
     if (given) {
         const auto id = to_integer(given->substr(0, given->find(':')));
         if (!id || *id < 1 || given->find(':') == std::string::npos)
             throw bad_field("token", "must have the form ID:SECRET");
-        if (w.messenger.find_account(*id) != nullptr)
+        if (state.messenger.find_account(*id) != nullptr)
             throw conflict_error("token", "a user with this ID already exists");
-        a.id = *id;
+        account.id = *id;
         token = *given;
     }
     return control_response(
-        account_json(w, w.messenger.add_bot(std::move(a), std::move(token), reads_groups)), 201);
+        account_json(state, state.messenger.add_bot(std::move(account), std::move(token), reads_groups)),
+        201);
 }
 
-http::response send_as_user(world& w, const http::request& r)
+http::response send_as_user(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& in = resolve_chat(w, f, who);
-    const auto text = f.required_text("text");
-    const auto reply_to = static_cast<std::int32_t>(f.integer("reply_to", 1, 0x7FFFFFFF).value_or(0));
-    f.reject_unknown();
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& in = resolve_chat(state, body, who);
+    const auto text = body.required_text("text");
+    const auto reply_to = static_cast<std::int32_t>(body.integer("reply_to", 1, 0x7FFFFFFF).value_or(0));
+    body.reject_unknown();
     require_not_blocked(in);
     if (in.kind == telegram::chat_kind::channel &&
-        !w.messenger.member_of(in, who.id).has_right("post_messages"))
+        !state.messenger.member_of(in, who.id).has_right("post_messages"))
         throw conflict_error("user", "is not allowed to post in this channel");
     if (reply_to != 0 && in.find_message(reply_to) == nullptr)
         throw not_found_error("reply_to", "no such message");
     try {
         return control_response(
-            json{{"chat", in.id}, {"message_id", w.messenger.send_user_message(in, who, text, reply_to).id}},
+            json{{"chat", in.id},
+                {"message_id", state.messenger.send_user_message(in, who, text, reply_to).id}},
             201);
     }
     catch (const telegram::api_error& why) {
@@ -126,19 +129,20 @@ http::response send_as_user(world& w, const http::request& r)
 }
 
 // Thousands of people write to the bot at once. If one of them can't, none does.
-http::response send_as_many_users(world& w, const http::request& r)
+http::response send_as_many_users(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto users = f.integers("users");
-    const auto& peer_bot = require_bot(w, f);
-    const auto text = f.required_text("text");
-    f.reject_unknown();
+    fields body(request.body);
+    const auto users = body.integers("users");
+    const auto& peer_bot = require_bot(state, body);
+    const auto text = body.required_text("text");
+    body.reject_unknown();
     for (const auto id : users)
-        require_not_blocked(w.messenger.ensure_private_chat(require_person(w, id), peer_bot));
+        require_not_blocked(state.messenger.ensure_private_chat(require_person(state, id), peer_bot));
     try {
         for (const auto id : users)
-            w.messenger.send_user_message(w.messenger.ensure_private_chat(require_person(w, id), peer_bot),
-                require_person(w, id), text);
+            state.messenger.send_user_message(
+                state.messenger.ensure_private_chat(require_person(state, id), peer_bot),
+                require_person(state, id), text);
     }
     catch (const telegram::api_error& why) { // about the text, so thrown at the first message
         throw_field_error("text", why);
@@ -146,171 +150,172 @@ http::response send_as_many_users(world& w, const http::request& r)
     return control_response(json{{"sent", users.size()}}, 201);
 }
 
-http::response share_contact(world& w, const http::request& r)
+http::response share_contact(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& in = w.messenger.ensure_private_chat(who, require_bot(w, f));
-    f.reject_unknown();
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& in = state.messenger.ensure_private_chat(who, require_bot(state, body));
+    body.reject_unknown();
     require_not_blocked(in);
     return control_response(
-        json{{"chat", in.id}, {"message_id", w.messenger.share_contact(in, who).id}}, 201);
+        json{{"chat", in.id}, {"message_id", state.messenger.share_contact(in, who).id}}, 201);
 }
 
 // Presses a button by its position, or sends any `data`, because a bot must cope with forged data.
-http::response simulate_button_press(world& w, const http::request& r)
+http::response simulate_button_press(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& in = resolve_chat(w, f, who);
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& in = resolve_chat(state, body, who);
     const auto* const under =
-        in.find_message(static_cast<std::int32_t>(f.required_integer("message", 1, 0x7FFFFFFF)));
-    const auto data = f.text("data");
-    const auto row = f.integer("row", 0, 1000);
-    const auto column = f.integer("column", 0, 1000).value_or(0);
-    f.reject_unknown();
+        in.find_message(static_cast<std::int32_t>(body.required_integer("message", 1, 0x7FFFFFFF)));
+    const auto data = body.text("data");
+    const auto row = body.integer("row", 0, 1000);
+    const auto column = body.integer("column", 0, 1000).value_or(0);
+    body.reject_unknown();
     if (under == nullptr)
         throw not_found_error("message", "no such message");
     require_not_blocked(in);
     if (data.has_value() == row.has_value())
         throw bad_field("data", "either data or row is required");
-    telegram::inline_button b{"", "callback_data", data.value_or(""), ""};
+    telegram::inline_button button{"", "callback_data", data.value_or(""), ""};
     if (row) {
         const auto& rows = under->buttons;
         const auto at = static_cast<std::size_t>(*row), next = static_cast<std::size_t>(column);
         if (at >= rows.size() || next >= rows[at].size())
             throw not_found_error("row", "no such button");
-        b = rows[at][next];
+        button = rows[at][next];
     }
-    auto* const from = w.messenger.find_bot(under->from);
+    auto* const from = state.messenger.find_bot(under->from);
     if (from == nullptr)
         throw conflict_error("message", "the message was not sent by a bot");
 
-    json out{{"action", b.action}};
-    if (b.action == "callback_data")
-        out["press"] = w.messenger.press_button(in, who, *under, b.value).id;
-    else if (b.action == "login_url")
-        out["url"] = signed_login_url(b.value, who, *from, w.now());
-    else if (b.action == "copy_text")
-        out["text"] = b.value;
-    else if (b.action == "pay")
+    json out{{"action", button.action}};
+    if (button.action == "callback_data")
+        out["press"] = state.messenger.press_button(in, who, *under, button.value).id;
+    else if (button.action == "login_url")
+        out["url"] = signed_login_url(button.value, who, *from, state.now());
+    else if (button.action == "copy_text")
+        out["text"] = button.value;
+    else if (button.action == "pay")
         out["invoice"] = under->invoice->slug;
     else
-        out["url"] = b.value;
-    if (b.action == "web_app")
-        out["init_data"] = signed_init_data(who, *from, "", w.now());
+        out["url"] = button.value;
+    if (button.action == "web_app")
+        out["init_data"] = signed_init_data(who, *from, "", state.now());
     return control_response(out, 201);
 }
 
-http::response show_press(world& w, const http::request& r)
+http::response show_press(world& state, const http::request& request)
 {
-    const auto* const p = w.messenger.find_press(r.path_parameters.at("press"));
-    if (p == nullptr)
+    const auto* const press = state.messenger.find_press(request.path_parameters.at("press"));
+    if (press == nullptr)
         throw not_found_error("press", "no button press with this ID");
-    return control_response(json_of(*p));
+    return control_response(json_of(*press));
 }
 
-http::response set_bot_blocked(world& w, const http::request& r)
+http::response set_bot_blocked(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& in = w.messenger.ensure_private_chat(who, require_bot(w, f));
-    const auto is_blocked = f.flag("blocked").value_or(true);
-    f.reject_unknown();
-    w.messenger.set_blocked(in, who, is_blocked);
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& in = state.messenger.ensure_private_chat(who, require_bot(state, body));
+    const auto is_blocked = body.flag("blocked").value_or(true);
+    body.reject_unknown();
+    state.messenger.set_blocked(in, who, is_blocked);
     return control_response(json{{"user", who.id}, {"blocked", is_blocked}});
 }
 
-http::response create_init_data(world& w, const http::request& r)
+http::response create_init_data(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    const auto& for_bot = require_bot(w, f);
-    const auto start_param = f.text("start_param").value_or("");
-    f.reject_unknown();
-    return control_response(json{{"init_data", signed_init_data(who, for_bot, start_param, w.now())}});
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    const auto& for_bot = require_bot(state, body);
+    const auto start_param = body.text("start_param").value_or("");
+    body.reject_unknown();
+    return control_response(json{{"init_data", signed_init_data(who, for_bot, start_param, state.now())}});
 }
 
-http::response add_group(world& w, const http::request& r)
+http::response add_group(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& peer_bot = require_bot(w, f);
-    const auto title = f.required_text("title");
-    const auto people = f.integers("people");
-    f.reject_unknown();
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& peer_bot = require_bot(state, body);
+    const auto title = body.required_text("title");
+    const auto people = body.integers("people");
+    body.reject_unknown();
     for (const auto id : people)
-        require_person(w, id);
-    auto& c = w.messenger.add_chat(telegram::chat_kind::group, title, who.id);
+        require_person(state, id);
+    auto& chat = state.messenger.add_chat(telegram::chat_kind::group, title, who.id);
     for (const auto id : people)
-        c.members.try_emplace(id, telegram::member{telegram::member_status::member});
-    w.messenger.set_member(c, peer_bot.id, {telegram::member_status::member}, who.id);
-    return control_response(json{{"chat", c.id}}, 201);
+        chat.members.try_emplace(id, telegram::member{telegram::member_status::member});
+    state.messenger.set_member(chat, peer_bot.id, {telegram::member_status::member}, who.id);
+    return control_response(json{{"chat", chat.id}}, 201);
 }
 
-http::response upgrade_group(world& w, const http::request& r)
+http::response upgrade_group(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& c = resolve_chat(w, f, who);
-    f.reject_unknown();
-    if (c.kind != telegram::chat_kind::group)
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& chat = resolve_chat(state, body, who);
+    body.reject_unknown();
+    if (chat.kind != telegram::chat_kind::group)
         throw conflict_error("chat", "only a group can become a supergroup");
-    return control_response(json{{"chat", w.messenger.upgrade_to_supergroup(c, who).id}}, 201);
+    return control_response(json{{"chat", state.messenger.upgrade_to_supergroup(chat, who).id}}, 201);
 }
 
-http::response leave_group(world& w, const http::request& r)
+http::response leave_group(world& state, const http::request& request)
 {
-    fields f(r.body);
-    const auto& who = require_person(w, f);
-    auto& from = require_bot(w, f);
-    auto& c = resolve_chat(w, f, who);
-    f.reject_unknown();
-    if (c.kind == telegram::chat_kind::private_chat)
+    fields body(request.body);
+    const auto& who = require_person(state, body);
+    auto& from = require_bot(state, body);
+    auto& chat = resolve_chat(state, body, who);
+    body.reject_unknown();
+    if (chat.kind == telegram::chat_kind::private_chat)
         throw bad_field("chat", "must be a group");
-    w.messenger.set_member(c, from.id, {telegram::member_status::kicked}, who.id);
-    return control_response(json{{"chat", c.id}, {"removed", from.id}});
+    state.messenger.set_member(chat, from.id, {telegram::member_status::kicked}, who.id);
+    return control_response(json{{"chat", chat.id}, {"removed", from.id}});
 }
 
-http::response show_bot_ledger(world& w, const http::request& r)
+http::response show_bot_ledger(world& state, const http::request& request)
 {
-    const auto only = to_integer(r.query.get("chat").value_or(""));
-    const auto after = query_number(r, "after").value_or(0);
+    const auto only = to_integer(request.query.get("chat").value_or(""));
+    const auto after = query_number(request, "after").value_or(0);
     auto entries = json::array();
     int sent = 0, refused = 0, hasty = 0;
-    for (std::size_t i = 0; i < w.messenger.ledger.size(); ++i) {
-        const auto& e = w.messenger.ledger[i];
-        sent += e.action == telegram::bot_action::sent ? 1 : 0;
-        refused += e.action == telegram::bot_action::refused ? 1 : 0;
-        hasty += e.is_early_retry ? 1 : 0;
+    for (std::size_t i = 0; i < state.messenger.ledger.size(); ++i) {
+        const auto& entry = state.messenger.ledger[i];
+        sent += entry.action == telegram::bot_action::sent ? 1 : 0;
+        refused += entry.action == telegram::bot_action::refused ? 1 : 0;
+        hasty += entry.is_early_retry ? 1 : 0;
         const auto number = static_cast<std::int64_t>(i) + 1;
-        if (number <= after || (only && e.chat != *only))
+        if (number <= after || (only && entry.chat != *only))
             continue;
-        json one{{"number", number}, {"at", base::to_iso8601(e.at)}, {"action", to_string(e.action)},
-            {"bot", e.bot}, {"chat", e.chat}, {"message_id", e.message}, {"text", e.text}};
-        if (e.retry_after > 0)
-            one["retry_after"] = e.retry_after;
+        json one{{"number", number}, {"at", base::to_iso8601(entry.at)}, {"action", to_string(entry.action)},
+            {"bot", entry.bot}, {"chat", entry.chat}, {"message_id", entry.message}, {"text", entry.text}};
+        if (entry.retry_after > 0)
+            one["retry_after"] = entry.retry_after;
         entries.push_back(std::move(one));
     }
-    const auto scale = w.settings.telegram_time_scale;
-    const auto peaks = telegram::compute_peak_rates(w.messenger.ledger,
+    const auto scale = state.settings.telegram_time_scale;
+    const auto peaks = telegram::compute_peak_rates(state.messenger.ledger,
         base::duration(std::chrono::seconds(1)) / scale, base::duration(std::chrono::minutes(1)) / scale);
-    const auto last = w.messenger.ledger.empty() ? std::nullopt : std::optional(w.messenger.ledger.back().at);
+    const auto last =
+        state.messenger.ledger.empty() ? std::nullopt : std::optional(state.messenger.ledger.back().at);
     return control_response(json{{"entries", entries}, {"sent", sent}, {"last_at", time_or_null(last)},
         {"refused", refused}, {"hasty", hasty},
         {"max", {{"of_bot_in_a_second", peaks.of_bot}, {"to_chat_in_a_second", peaks.to_chat},
                     {"to_group_in_a_minute", peaks.to_group}}}});
 }
 
-http::response clear_ledger(world& w, const http::request& r)
+http::response clear_ledger(world& state, const http::request& request)
 {
-    w.messenger.ledger.clear();
-    return show_bot_ledger(w, r);
+    state.messenger.ledger.clear();
+    return show_bot_ledger(state, request);
 }
 
 } // namespace
 
-std::vector<http::route> telegram_routes(world& w)
+std::vector<http::route> telegram_routes(world& state)
 {
     static const std::vector<control_route> all{
         {"GET", "telegram/bots", list_bots},
@@ -329,7 +334,7 @@ std::vector<http::route> telegram_routes(world& w)
         {"GET", "telegram/ledger", show_bot_ledger},
         {"DELETE", "telegram/ledger", clear_ledger},
     };
-    return control_routes(w, all);
+    return control_routes(state, all);
 }
 
 } // namespace coursegate::sandbox

@@ -19,42 +19,43 @@ std::string format_usd_rate(const std::string& asset)
     return format_trimmed_decimal(crypto_pay::usd_rate_of(crypto_pay::assets(), asset).value_or(0), 4);
 }
 
-void add_payment_fields(json& out, const crypto_pay::invoice& i)
+void add_payment_fields(json& out, const crypto_pay::invoice& invoice)
 {
-    const auto rate = format_usd_rate(i.paid_asset);
-    const auto cents = crypto_pay::usd_rate_of(crypto_pay::assets(), i.paid_asset).value_or(0) / 100;
-    out["paid_asset"] = i.paid_asset;
-    out["paid_amount"] = format_coins(i.paid_amount);
-    out["fee_asset"] = i.paid_asset;
-    out["fee_amount"] = format_coins(i.fee);
-    out["fee"] = format_coins(i.fee);
-    out["fee_in_usd"] = format_trimmed_decimal(multiply_divide(i.fee, cents, 100), coin_digits);
+    const auto rate = format_usd_rate(invoice.paid_asset);
+    const auto cents = crypto_pay::usd_rate_of(crypto_pay::assets(), invoice.paid_asset).value_or(0) / 100;
+    out["paid_asset"] = invoice.paid_asset;
+    out["paid_amount"] = format_coins(invoice.paid_amount);
+    out["fee_asset"] = invoice.paid_asset;
+    out["fee_amount"] = format_coins(invoice.fee);
+    out["fee"] = format_coins(invoice.fee);
+    out["fee_in_usd"] = format_trimmed_decimal(multiply_divide(invoice.fee, cents, 100), coin_digits);
     out["paid_usd_rate"] = rate;
     out["usd_rate"] = rate;
-    out["paid_at"] = to_iso8601_millis(*i.paid_at);
+    out["paid_at"] = to_iso8601_millis(*invoice.paid_at);
     out["paid_anonymously"] = false;
 }
 
 } // namespace
 
-json json_of(const crypto_pay::invoice& i)
+json json_of(const crypto_pay::invoice& invoice)
 {
-    const auto& params = i.params;
-    const auto page = params.pay_page + i.hash;
-    json out{{"invoice_id", i.id}, {"hash", i.hash}, {"currency_type", params.is_fiat ? "fiat" : "crypto"},
+    const auto& params = invoice.params;
+    const auto page = params.pay_page + invoice.hash;
+    json out{{"invoice_id", invoice.id}, {"hash", invoice.hash},
+        {"currency_type", params.is_fiat ? "fiat" : "crypto"},
         {params.is_fiat ? "fiat" : "asset", params.currency}, {"amount", format_coins(params.amount)}};
     if (params.is_fiat)
         out["accepted_assets"] = params.accepted;
     for (const auto* name : {"pay_url", "bot_invoice_url", "mini_app_invoice_url", "web_app_invoice_url"})
         out[name] = page;
-    out["status"] = base::name_of(i.status);
-    out["created_at"] = to_iso8601_millis(i.created_at);
+    out["status"] = base::name_of(invoice.status);
+    out["created_at"] = to_iso8601_millis(invoice.created_at);
     out["allow_comments"] = params.allows_comments;
     out["allow_anonymous"] = params.allows_anonymous;
-    if (i.expires_at)
-        out["expiration_date"] = to_iso8601_millis(*i.expires_at);
-    if (i.paid_at)
-        add_payment_fields(out, i);
+    if (invoice.expires_at)
+        out["expiration_date"] = to_iso8601_millis(*invoice.expires_at);
+    if (invoice.paid_at)
+        add_payment_fields(out, invoice);
     const std::pair<const char*, const std::string&> texts[]{{"description", params.description},
         {"hidden_message", params.hidden_message}, {"payload", params.payload},
         {"paid_btn_name", params.button}, {"paid_btn_url", params.button_url}};
@@ -64,13 +65,13 @@ json json_of(const crypto_pay::invoice& i)
     return out;
 }
 
-json json_of(const crypto_pay::transfer& t)
+json json_of(const crypto_pay::transfer& transfer)
 {
-    json out{{"transfer_id", t.id}, {"user_id", t.user}, {"asset", t.asset},
-        {"amount", format_coins(t.amount)}, {"status", "completed"},
-        {"completed_at", to_iso8601_millis(t.completed_at)}};
-    if (!t.comment.empty())
-        out["comment"] = t.comment;
+    json out{{"transfer_id", transfer.id}, {"user_id", transfer.user}, {"asset", transfer.asset},
+        {"amount", format_coins(transfer.amount)}, {"status", "completed"},
+        {"completed_at", to_iso8601_millis(transfer.completed_at)}};
+    if (!transfer.comment.empty())
+        out["comment"] = transfer.comment;
     return out;
 }
 

@@ -7,7 +7,7 @@
 
 namespace coursegate::sandbox {
 
-nlohmann::ordered_json json_of(const crypto_pay::invoice& i);
-nlohmann::ordered_json json_of(const crypto_pay::transfer& t);
+nlohmann::ordered_json json_of(const crypto_pay::invoice& invoice);
+nlohmann::ordered_json json_of(const crypto_pay::transfer& transfer);
 
 } // namespace coursegate::sandbox

@@ -27,32 +27,32 @@ class canvas
 public:
     canvas(int width, int height, const colour& top, const colour& bottom)
     {
-        p_.width = width;
-        p_.height = height;
-        p_.rgba.reserve(static_cast<std::size_t>(width * height) * 4);
+        image_.width = width;
+        image_.height = height;
+        image_.rgba.reserve(static_cast<std::size_t>(width * height) * 4);
         for (int y = 0; y < height; ++y) {
             const double share = static_cast<double>(y) / height;
             std::array<std::uint8_t, 4> pixel{0, 0, 0, 255};
             for (std::size_t c = 0; c < 3; ++c)
                 pixel[c] = static_cast<std::uint8_t>(top[c] + (bottom[c] - top[c]) * share);
             for (int x = 0; x < width; ++x)
-                p_.rgba.insert(p_.rgba.end(), pixel.begin(), pixel.end());
+                image_.rgba.insert(image_.rgba.end(), pixel.begin(), pixel.end());
         }
     }
 
     void fill_rectangle(int left, int top, int width, int height, const colour& of)
     {
-        for (int y = std::max(0, top); y < std::min(p_.height, top + height); ++y)
-            for (int x = std::max(0, left); x < std::min(p_.width, left + width); ++x)
+        for (int y = std::max(0, top); y < std::min(image_.height, top + height); ++y)
+            for (int x = std::max(0, left); x < std::min(image_.width, left + width); ++x)
                 for (std::size_t c = 0; c < 3; ++c)
-                    p_.rgba[static_cast<std::size_t>(y * p_.width + x) * 4 + c] =
+                    image_.rgba[static_cast<std::size_t>(y * image_.width + x) * 4 + c] =
                         static_cast<std::uint8_t>(of[c]);
     }
 
-    const images::bitmap& image() const { return p_; }
+    const images::bitmap& image() const { return image_; }
 
 private:
-    images::bitmap p_;
+    images::bitmap image_;
 };
 
 } // namespace
@@ -86,9 +86,9 @@ std::string generate_placeholder_image(std::uint64_t seed, int width, int height
     return images::encode_jpeg(on.image(), {width, height, 200'000});
 }
 
-std::string absolute_url(const http::request& r, const std::string& path)
+std::string absolute_url(const http::request& request, const std::string& path)
 {
-    return "http://" + r.headers.get("Host").value_or("127.0.0.1") + path;
+    return "http://" + request.headers.get("Host").value_or("127.0.0.1") + path;
 }
 
 } // namespace coursegate::sandbox

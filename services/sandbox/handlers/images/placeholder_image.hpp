@@ -13,6 +13,6 @@ namespace coursegate::sandbox {
 std::string generate_placeholder_image(std::uint64_t seed, int width, int height);
 
 // The URL of `path` on the server that received the request. The real services use https://cdn…/ instead.
-std::string absolute_url(const http::request& r, const std::string& path);
+std::string absolute_url(const http::request& request, const std::string& path);
 
 } // namespace coursegate::sandbox

@@ -23,7 +23,10 @@ struct polygon
     std::uint32_t rgb = 0;
     std::vector<corner> corners;
 
-    int colour_channel(std::size_t c) const { return static_cast<int>(rgb >> (16 - 8 * c) & 0xFFU); }
+    int colour_channel(std::size_t channel) const
+    {
+        return static_cast<int>(rgb >> (16 - 8 * channel) & 0xFFU);
+    }
 };
 
 polygon rectangle(std::uint32_t rgb, double left, double top, double right, double bottom)
@@ -46,8 +49,8 @@ polygon star(std::uint32_t rgb, double y, double radius)
 {
     polygon out{rgb, {}};
     for (int i = 0; i < 10; ++i) {
-        const double t = i * std::numbers::pi / 5, r = i % 2 == 0 ? radius : radius / 2;
-        out.corners.push_back({50 + r * std::sin(t), y - r * std::cos(t)});
+        const double angle = i * std::numbers::pi / 5, distance = i % 2 == 0 ? radius : radius / 2;
+        out.corners.push_back({50 + distance * std::sin(angle), y - distance * std::cos(angle)});
     }
     return out;
 }
@@ -86,17 +89,19 @@ std::vector<polygon> polygons_for_emoji(const std::string& emoji)
 }
 
 // How much of each pixel in `row` the polygon covers, 0 to 1: exact across, four samples down.
-std::vector<double> pixel_coverage(const polygon& p, int row, int side)
+std::vector<double> pixel_coverage(const polygon& shape, int row, int side)
 {
     std::vector<double> out(static_cast<std::size_t>(side));
     for (int sample = 0; sample < 4; ++sample) {
         const double y = (row + (sample + 0.5) / 4) * 100 / side;
         std::vector<double> crossings;
-        auto a = p.corners.back();
-        for (const auto& b : p.corners) {
-            if ((a[1] <= y) != (b[1] <= y))
-                crossings.push_back((a[0] + (y - a[1]) / (b[1] - a[1]) * (b[0] - a[0])) * side / 100);
-            a = b;
+        auto previous = shape.corners.back();
+        for (const auto& current : shape.corners) {
+            if ((previous[1] <= y) != (current[1] <= y))
+                crossings.push_back((previous[0] + (y - previous[1]) / (current[1] - previous[1]) *
+                                                       (current[0] - previous[0])) *
+                                    side / 100);
+            previous = current;
         }
         std::ranges::sort(crossings);
         for (std::size_t i = 0; i + 1 < crossings.size(); i += 2)
@@ -111,15 +116,15 @@ std::string render_thumbnail(const std::vector<polygon>& figure)
 {
     constexpr int side = drawn_sticker::thumbnail_side;
     images::bitmap out{side, side, std::vector<std::uint8_t>(std::size_t{4} * side * side)};
-    for (const auto& p : figure)
+    for (const auto& shape : figure)
         for (int row = 0; row < side; ++row) {
             auto* pixel = &out.rgba[static_cast<std::size_t>(row) * side * 4];
-            for (const double share : pixel_coverage(p, row, side)) {
+            for (const double share : pixel_coverage(shape, row, side)) {
                 if (share > 0) {
                     const double below = pixel[3] / 255.0 * (1 - share);
                     for (std::size_t c = 0; c < 3; ++c)
-                        pixel[c] = static_cast<std::uint8_t>(
-                            std::lround((p.colour_channel(c) * share + pixel[c] * below) / (share + below)));
+                        pixel[c] = static_cast<std::uint8_t>(std::lround(
+                            (shape.colour_channel(c) * share + pixel[c] * below) / (share + below)));
                     pixel[3] = static_cast<std::uint8_t>(std::lround(255 * (share + below)));
                 }
                 pixel += 4;
@@ -149,13 +154,13 @@ std::string render_animation(const std::vector<polygon>& figure)
     using nlohmann::json;
     constexpr int side = drawn_sticker::animation_side;
     auto groups = json::array();
-    for (auto p = figure.rbegin(); p != figure.rend(); ++p) { // Lottie has the topmost first
-        const std::vector<corner> straight(p->corners.size());
+    for (auto shape = figure.rbegin(); shape != figure.rend(); ++shape) { // Lottie has the topmost first
+        const std::vector<corner> straight(shape->corners.size());
         const json path{{"ty", "sh"},
-            {"ks", static_property({{"c", true}, {"v", p->corners}, {"i", straight}, {"o", straight}})}};
+            {"ks", static_property({{"c", true}, {"v", shape->corners}, {"i", straight}, {"o", straight}})}};
         const json fill{{"ty", "fl"}, {"o", static_property(100)},
-            {"c", static_property({p->colour_channel(0) / 255.0, p->colour_channel(1) / 255.0,
-                      p->colour_channel(2) / 255.0, 1})}};
+            {"c", static_property({shape->colour_channel(0) / 255.0, shape->colour_channel(1) / 255.0,
+                      shape->colour_channel(2) / 255.0, 1})}};
         const json position{{"ty", "tr"}, {"o", static_property(100)}, {"r", static_property(0)},
             {"p", static_property({0, 0})}, {"a", static_property({0, 0})},
             {"s", static_property({100, 100})}};

@@ -104,11 +104,11 @@ std::string_view method_path(std::string_view path)
 }
 
 // Each service's error response for an HTTP status.
-http::response status_error_for(target t, std::string_view path, int status, int retry_after)
+http::response status_error_for(target service, std::string_view path, int status, int retry_after)
 {
-    if (t == target::model)
+    if (service == target::model)
         return model_status_error(path, status, retry_after);
-    if (t == target::boomstream) {
+    if (service == target::boomstream) {
         const std::string message = status == 401 || status == 403 ? "Unauthorized"
                                     : status == 404                ? "Method not found"
                                     : status == 429                ? "Too many requests"
@@ -118,13 +118,13 @@ http::response status_error_for(target t, std::string_view path, int status, int
             out.headers.set("Retry-After", std::to_string(retry_after));
         return out;
     }
-    if (t == target::telegram)
+    if (service == target::telegram)
         return bot_status_error(status, retry_after);
-    if (t == target::yookassa)
+    if (service == target::yookassa)
         return yookassa_status_error(status, retry_after);
-    if (t == target::crypto_pay)
+    if (service == target::crypto_pay)
         return crypto_pay_status_error(status);
-    if (t == target::stripe)
+    if (service == target::stripe)
         return stripe_status_error(status);
     switch (status) {
     case 401: {
@@ -151,16 +151,17 @@ http::response status_error_for(target t, std::string_view path, int status, int
 
 struct fault_injector::impl : std::enable_shared_from_this<fault_injector::impl>
 {
-    explicit impl(world& w) : the_world(w) {}
+    explicit impl(world& simulated) : state(simulated) {}
 
     // Streams the body in small chunks.
-    void throttle_body(http::response& r, std::size_t bytes_per_second)
+    void throttle_body(http::response& response, std::size_t bytes_per_second)
     {
         static constexpr std::chrono::milliseconds beat{50};
         const std::size_t chunk = std::max<std::size_t>(1, bytes_per_second / 20);
-        auto body = std::make_shared<const std::string>(std::move(r.body));
-        r.body.clear();
-        r.stream = [self = shared_from_this(), body, chunk](http::stream_writer& out) -> async::task<void> {
+        auto body = std::make_shared<const std::string>(std::move(response.body));
+        response.body.clear();
+        response.stream = [self = shared_from_this(), body, chunk](
+                              http::stream_writer& out) -> async::task<void> {
             for (std::size_t at = 0; at < body->size(); at += chunk) {
                 const bool is_read = co_await out.write(std::string_view(*body).substr(at, chunk));
                 if (!is_read)
@@ -172,11 +173,11 @@ struct fault_injector::impl : std::enable_shared_from_this<fault_injector::impl>
         };
     }
 
-    world& the_world;
+    world& state;
     wait_registry waiting;
 };
 
-fault_injector::fault_injector(world& w) : impl_(std::make_shared<impl>(w)) {}
+fault_injector::fault_injector(world& state) : impl_(std::make_shared<impl>(state)) {}
 fault_injector::~fault_injector() = default;
 
 async::task<void> fault_injector::start()
@@ -196,44 +197,46 @@ wait_registry& fault_injector::waiting() const
     return impl_->waiting;
 }
 
-async::task<http::response> fault_injector::handle(target t, http::request& r, handler a)
+async::task<http::response> fault_injector::handle(target service, http::request& request, handler respond)
 {
     return handle_async(
-        t, r, [a = std::move(a)](response_info& info) -> async::task<http::response> { co_return a(info); });
+        service, request, [respond = std::move(respond)](response_info& info) -> async::task<http::response> {
+            co_return respond(info);
+        });
 }
 
 namespace {
 
 // What a rule's `body_has` is searched in. Stepik's reads have no body, so they are told apart by their token's account.
-std::string searched_text(const world& w, target t, const http::request& r)
+std::string searched_text(const world& state, target service, const http::request& request)
 {
-    const std::string header{r.headers.get("Authorization").value_or("")};
-    if (t != target::stepik || !header.starts_with("Bearer "))
-        return r.body;
-    return "account=" + std::to_string(w.account_of_token(header.substr(7)).value_or(0)) + ";";
+    const std::string header{request.headers.get("Authorization").value_or("")};
+    if (service != target::stepik || !header.starts_with("Bearer "))
+        return request.body;
+    return "account=" + std::to_string(state.account_of_token(header.substr(7)).value_or(0)) + ";";
 }
 
 // Applies the fault to the response.
 void apply_fault(
-    target t, std::string_view path, const fault_rule& f, http::response& out, response_info& info)
+    target service, std::string_view path, const fault_rule& rule, http::response& out, response_info& info)
 {
-    switch (f.kind) {
+    switch (rule.kind) {
     case fault_kind::latency:
         break; // pick_fault() sums latency separately
     case fault_kind::status_401:
-        out = status_error_for(t, path, 401, 0);
+        out = status_error_for(service, path, 401, 0);
         break;
     case fault_kind::status_403:
-        out = status_error_for(t, path, 403, 0);
+        out = status_error_for(service, path, 403, 0);
         break;
     case fault_kind::status_404:
-        out = status_error_for(t, path, 404, 0);
+        out = status_error_for(service, path, 404, 0);
         break;
     case fault_kind::status_429:
-        out = status_error_for(t, path, 429, f.retry_after);
+        out = status_error_for(service, path, 429, rule.retry_after);
         break;
     case fault_kind::status_500:
-        out = status_error_for(t, path, 500, 0);
+        out = status_error_for(service, path, 500, 0);
         break;
     case fault_kind::bad_gateway_html:
         out = proxy_error_page(502, "502 Bad Gateway");
@@ -250,7 +253,7 @@ void apply_fault(
         break;
     case fault_kind::failed_200:
         info.failed = true;
-        out = failed_status_200_response(f.message.value_or("Temporary error"));
+        out = failed_status_200_response(rule.message.value_or("Temporary error"));
         break;
     case fault_kind::empty_body:
         out = raw_json_response(200, "");
@@ -267,46 +270,49 @@ void apply_fault(
 
 } // namespace
 
-async::task<http::response> fault_injector::handle_async(target t, http::request& r, async_handler a)
+async::task<http::response> fault_injector::handle_async(
+    target service, http::request& request, async_handler respond)
 {
     const auto self = impl_; // the server may finish calls after the fault injector is destroyed
-    auto& w = self->the_world;
+    auto& state = self->state;
     const auto arrived = std::chrono::steady_clock::now();
 
     call entry;
-    entry.target = t;
-    entry.method = r.method;
-    entry.path = path_pattern(r.path);
-    entry.at = w.now();
-    const auto limit = t == target::stepik       ? w.settings.stepik_per_second
-                       : t == target::boomstream ? w.settings.boomstream_per_second
-                                                 : 0; // Telegram has its own limits; the others have none
-    const bool within_limit = w.calls.try_begin_call(t, entry.at, limit);
+    entry.target = service;
+    entry.method = request.method;
+    entry.path = path_pattern(request.path);
+    entry.at = state.now();
+    const auto limit = service == target::stepik ? state.settings.stepik_per_second
+                       : service == target::boomstream
+                           ? state.settings.boomstream_per_second
+                           : 0; // Telegram has its own limits; the others have none
+    const bool within_limit = state.calls.try_begin_call(service, entry.at, limit);
 
     fault_plan::decision
         decided; // stays empty above the limit, so that a counted fault waits for the next call
     if (within_limit)
-        decided = w.faults.pick_fault(
-            t, t == target::telegram ? method_path(r.path) : r.path, searched_text(w, t, r));
+        decided = state.faults.pick_fault(service,
+            service == target::telegram ? method_path(request.path) : request.path,
+            searched_text(state, service, request));
     auto& fault = decided.fault;
     const bool responses = !fault || fault->effect.value_or(applies_before_fault(fault->kind));
-    const auto pause = std::chrono::milliseconds(w.settings.latency_ms + decided.latency_ms);
+    const auto pause = std::chrono::milliseconds(state.settings.latency_ms + decided.latency_ms);
     const auto paused = co_await self->waiting.wait(pause);
     const bool stopped = paused == wait_registry::outcome::stopped;
 
     http::response out;
     response_info info;
     if (fault && fault->kind == fault_kind::drop_late)
-        info.done_at = w.now() + std::chrono::milliseconds(fault->millis.value_or(default_lateness_ms));
+        info.done_at = state.now() + std::chrono::milliseconds(fault->millis.value_or(default_lateness_ms));
     if (stopped) {
         out = aborted_response(http::abort_kind::before_head);
     }
     else if (!within_limit) {
         entry.fault = "limit";
-        out = status_error_for(t, r.path, 429, 1);
+        out = status_error_for(service, request.path, 429, 1);
     }
     else if (responses) {
-        out = co_await a(info);
+        out = co_await respond(info);
     }
 
     if (fault && !stopped) {
@@ -316,12 +322,12 @@ async::task<http::response> fault_injector::handle_async(target t, http::request
             const auto ended = co_await self->waiting.wait(silence);
             static_cast<void>(ended); // there is no response either way
         }
-        apply_fault(t, r.path, *fault, out, info);
+        apply_fault(service, request.path, *fault, out, info);
     }
     else if (!stopped) {
         entry.detail = info.detail;
         if (info.grades != nullptr && !info.served.empty())
-            info.grades->mark_served(info.served, w.now());
+            info.grades->mark_served(info.served, state.now());
     }
     if (fault && !info.detail.empty())
         entry.detail = info.detail;
@@ -331,33 +337,33 @@ async::task<http::response> fault_injector::handle_async(target t, http::request
     entry.micros =
         std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - arrived)
             .count();
-    w.calls.record_finished_call(std::move(entry));
-    if (w.settings.bytes_per_second > 0 && out.abort == http::abort_kind::none && !out.body.empty())
-        self->throttle_body(out, static_cast<std::size_t>(w.settings.bytes_per_second));
+    state.calls.record_finished_call(std::move(entry));
+    if (state.settings.bytes_per_second > 0 && out.abort == http::abort_kind::none && !out.body.empty())
+        self->throttle_body(out, static_cast<std::size_t>(state.settings.bytes_per_second));
     co_return out;
 }
 
-void gzip_if_accepted(http::response& r, const http::request& to, bool enabled)
+void gzip_if_accepted(http::response& response, const http::request& to, bool enabled)
 {
     if (!enabled || to.headers.get("Accept-Encoding").value_or("").find("gzip") == std::string::npos)
         return;
-    z_stream z{};
+    z_stream stream{};
     constexpr int gzip_window = 15 + 16;
-    if (deflateInit2(&z, 1, Z_DEFLATED, gzip_window, 8, Z_DEFAULT_STRATEGY) != Z_OK)
+    if (deflateInit2(&stream, 1, Z_DEFLATED, gzip_window, 8, Z_DEFAULT_STRATEGY) != Z_OK)
         throw std::runtime_error("deflateInit2 failed");
-    std::string packed(deflateBound(&z, static_cast<uLong>(r.body.size())), '\0');
-    z.next_in = reinterpret_cast<Bytef*>(r.body.data());
-    z.avail_in = static_cast<uInt>(r.body.size());
-    z.next_out = reinterpret_cast<Bytef*>(packed.data());
-    z.avail_out = static_cast<uInt>(packed.size());
-    const int done = deflate(&z, Z_FINISH);
-    packed.resize(z.total_out);
-    deflateEnd(&z);
+    std::string packed(deflateBound(&stream, static_cast<uLong>(response.body.size())), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(response.body.data());
+    stream.avail_in = static_cast<uInt>(response.body.size());
+    stream.next_out = reinterpret_cast<Bytef*>(packed.data());
+    stream.avail_out = static_cast<uInt>(packed.size());
+    const int done = deflate(&stream, Z_FINISH);
+    packed.resize(stream.total_out);
+    deflateEnd(&stream);
     if (done != Z_STREAM_END)
         throw std::runtime_error("deflate failed");
-    r.body = std::move(packed);
-    r.headers.set("Content-Encoding", "gzip");
-    r.headers.set("Vary", "Accept-Encoding");
+    response.body = std::move(packed);
+    response.headers.set("Content-Encoding", "gzip");
+    response.headers.set("Vary", "Accept-Encoding");
 }
 
 } // namespace coursegate::sandbox

@@ -30,7 +30,7 @@ struct response_info
 class fault_injector final : public async::component
 {
 public:
-    explicit fault_injector(world& w);
+    explicit fault_injector(world& state);
     ~fault_injector() override;
 
     std::string_view name() const override { return "stage"; }
@@ -41,11 +41,11 @@ public:
     using handler = std::function<http::response(response_info&)>;
     using async_handler = std::function<async::task<http::response>(response_info&)>;
 
-    // `a` applies the call's effect atomically, so a fault comes wholly before or wholly after it.
-    async::task<http::response> handle(target t, http::request& r, handler a);
+    // `respond` applies the call's effect atomically, so a fault comes wholly before or wholly after it.
+    async::task<http::response> handle(target service, http::request& request, handler respond);
     // The same for a handler that may wait, such as a long poll. It must wait through waiting(), which stop()
     // ends.
-    async::task<http::response> handle_async(target t, http::request& r, async_handler a);
+    async::task<http::response> handle_async(target service, http::request& request, async_handler respond);
 
     wait_registry& waiting() const;
 
@@ -55,6 +55,6 @@ private:
 };
 
 // Compresses with zlib level 1 where the caller takes gzip and the setting is on.
-void gzip_if_accepted(http::response& r, const http::request& to, bool enabled);
+void gzip_if_accepted(http::response& response, const http::request& to, bool enabled);
 
 } // namespace coursegate::sandbox

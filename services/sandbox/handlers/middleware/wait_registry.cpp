@@ -15,9 +15,9 @@ struct wait_registry::impl
 {
     struct waiter
     {
-        waiter(std::multimap<std::string, waiter*>& a, std::string key, const asio::any_io_executor& ex,
-            std::chrono::milliseconds max_wait)
-            : all(a), timer(ex, max_wait), position(all.emplace(std::move(key), this))
+        waiter(std::multimap<std::string, waiter*>& registry, std::string key,
+            const asio::any_io_executor& ex, std::chrono::milliseconds max_wait)
+            : all(registry), timer(ex, max_wait), position(all.emplace(std::move(key), this))
         {}
         ~waiter() { all.erase(position); }
         waiter(const waiter&) = delete;
@@ -28,10 +28,10 @@ struct wait_registry::impl
         wait_registry::outcome outcome = wait_registry::outcome::timed_out;
     };
 
-    static void finish_wait(waiter& w, outcome result)
+    static void finish_wait(waiter& waiting, outcome result)
     {
-        w.outcome = result;
-        w.timer.cancel();
+        waiting.outcome = result;
+        waiting.timer.cancel();
     }
 
     std::multimap<std::string, waiter*> all;

@@ -47,7 +47,7 @@ http::response scripted_error(std::string_view path, const model::scripted_respo
 }
 
 // Names what the API would refuse in the request; empty if nothing.
-std::string find_invalid_field(const http::request& r, const nlohmann::json& body)
+std::string find_invalid_field(const http::request& request, const nlohmann::json& body)
 {
     const auto has = [&](const char* name, nlohmann::json::value_t type) {
         return body.contains(name) && body[name].type() == type && body[name] != "" && !body[name].empty();
@@ -55,16 +55,17 @@ std::string find_invalid_field(const http::request& r, const nlohmann::json& bod
     using type = nlohmann::json::value_t;
     if (!has("model", type::string))
         return "model";
-    if (r.path.ends_with("/generations"))
+    if (request.path.ends_with("/generations"))
         return has("prompt", type::string) ? "" : "prompt";
     if (!has("messages", type::array))
         return "messages";
     for (const auto& m : body["messages"])
-        if (!m.contains("role") || !m.contains("content") || (is_anthropic(r.path) && m["role"] == "system"))
+        if (!m.contains("role") || !m.contains("content") ||
+            (is_anthropic(request.path) && m["role"] == "system"))
             return "messages";
-    if (!is_anthropic(r.path))
+    if (!is_anthropic(request.path))
         return "";
-    if (!r.headers.get("anthropic-version"))
+    if (!request.headers.get("anthropic-version"))
         return "anthropic-version";
     if (!has("max_tokens", type::number_unsigned))
         return "max_tokens";
@@ -90,16 +91,17 @@ std::string default_post_text(const std::string& request)
     return nlohmann::json{{"text", text + link + ": {{link}}"}}.dump();
 }
 
-nlohmann::ordered_json model_reply(
-    const http::request& r, const std::string& name, const model::scripted_response& next, std::int64_t now)
+nlohmann::ordered_json model_reply(const http::request& request, const std::string& name,
+    const model::scripted_response& next, std::int64_t now)
 {
     using json = nlohmann::ordered_json;
     const bool is_cut = next.ending == "cut";
     const bool refuses = next.ending == "refusal";
-    const auto text = next.text.value_or(refuses ? "I can't help with that." : default_post_text(r.body));
-    const auto tokens_in = r.body.size() / 4;
+    const auto text =
+        next.text.value_or(refuses ? "I can't help with that." : default_post_text(request.body));
+    const auto tokens_in = request.body.size() / 4;
     const auto tokens_out = text.size() / 4;
-    if (is_anthropic(r.path))
+    if (is_anthropic(request.path))
         return {{"id", "msg_sandbox"}, {"type", "message"}, {"role", "assistant"}, {"model", name},
             {"content", json::array({{{"type", "text"}, {"text", text}}})},
             {"stop_reason", is_cut    ? "max_tokens"
@@ -132,38 +134,39 @@ http::response model_status_error(std::string_view path, int status, std::int64_
     return out;
 }
 
-http::response handle_model_request(world& w, const http::request& r)
+http::response handle_model_request(world& state, const http::request& request)
 {
     const std::string key = model::known_key;
-    if (r.headers.get("Authorization") != "Bearer " + key &&
-        !(is_anthropic(r.path) && r.headers.get("x-api-key") == key))
-        return model_status_error(r.path, 401, 0);
-    const auto body = nlohmann::json::parse(r.body, nullptr, false);
-    if (const auto wrong = find_invalid_field(r, body); !wrong.empty())
+    if (request.headers.get("Authorization") != "Bearer " + key &&
+        !(is_anthropic(request.path) && request.headers.get("x-api-key") == key))
+        return model_status_error(request.path, 401, 0);
+    const auto body = nlohmann::json::parse(request.body, nullptr, false);
+    if (const auto wrong = find_invalid_field(request, body); !wrong.empty())
         return model_error(
-            r.path, 400, "invalid_request_error", "invalid_value", wrong + ": missing or invalid");
+            request.path, 400, "invalid_request_error", "invalid_value", wrong + ": missing or invalid");
 
-    w.model.requests.push_back({r.path, r.body});
-    if (w.model.requests.size() > 2'000)
-        w.model.requests.pop_front();
+    state.model.requests.push_back({request.path, request.body});
+    if (state.model.requests.size() > 2'000)
+        state.model.requests.pop_front();
     model::scripted_response next;
     const auto found = std::ranges::find_if(
-        w.model.responses, [&](const auto& a) { return r.body.find(a.when) != std::string::npos; });
-    if (found != w.model.responses.end()) {
+        state.model.responses, [&](const auto& a) { return request.body.find(a.when) != std::string::npos; });
+    if (found != state.model.responses.end()) {
         next = std::move(*found);
-        w.model.responses.erase(found);
+        state.model.responses.erase(found);
     }
     if (!next.error.empty())
-        return scripted_error(r.path, next);
+        return scripted_error(request.path, next);
 
-    const auto now = std::chrono::floor<std::chrono::seconds>(w.now()).time_since_epoch().count();
-    if (!r.path.ends_with("/generations"))
-        return model_json_response(model_reply(r, body["model"].get<std::string>(), next, now));
+    const auto now = std::chrono::floor<std::chrono::seconds>(state.now()).time_since_epoch().count();
+    if (!request.path.ends_with("/generations"))
+        return model_json_response(model_reply(request, body["model"].get<std::string>(), next, now));
     if (next.ending == "refusal")
-        return model_error(r.path, 400, "image_generation_user_error", "moderation_blocked", "Rejected.");
-    const auto image = next.text
-                           ? *next.text
-                           : base::to_base64(generate_placeholder_image(w.model.requests.size(), 768, 512));
+        return model_error(
+            request.path, 400, "image_generation_user_error", "moderation_blocked", "Rejected.");
+    const auto image =
+        next.text ? *next.text
+                  : base::to_base64(generate_placeholder_image(state.model.requests.size(), 768, 512));
     return model_json_response({{"created", now}, {"output_format", "jpeg"},
         {"data", nlohmann::ordered_json::array({{{"b64_json", image}}})}});
 }

@@ -6,7 +6,7 @@
 
 namespace coursegate::sandbox {
 
-http::response handle_model_request(world& w, const http::request& r);
+http::response handle_model_request(world& state, const http::request& request);
 
 // An error in the format of the API at `path`. `retry_after` is in seconds and goes with 429.
 http::response model_status_error(std::string_view path, int status, std::int64_t retry_after);

@@ -58,24 +58,24 @@ webhook_request make_webhook(
     return {to.webhook_url, body, base::to_hex(base::hmac_sha256(base::sha256(key), body))};
 }
 
-webhook_request make_forged_webhook(const world& w, yookassa::payment p)
+webhook_request make_forged_webhook(const world& state, yookassa::payment payment)
 {
-    const auto& to = w.yookassa.shops.at(p.shop);
-    p.state = yookassa::state::succeeded;
-    p.paid_at = p.captured_at = w.now();
-    p.amount *= 10;
-    return make_webhook(to, "payment.succeeded", json_of(p, to));
+    const auto& to = state.yookassa.shops.at(payment.shop);
+    payment.state = yookassa::state::succeeded;
+    payment.paid_at = payment.captured_at = state.now();
+    payment.amount *= 10;
+    return make_webhook(to, "payment.succeeded", json_of(payment, to));
 }
 
-webhook_request make_forged_webhook(const world& w, crypto_pay::invoice i)
+webhook_request make_forged_webhook(const world& state, crypto_pay::invoice invoice)
 {
-    i.status = crypto_pay::invoice_status::paid;
-    i.paid_at = w.now();
-    i.paid_asset = i.params.is_fiat ? i.params.accepted.front() : i.params.currency;
-    i.params.amount *= 10;
-    i.paid_amount = i.params.amount;
-    const auto& to = w.crypto_pay.apps.at(i.app);
-    return make_webhook(to, "another token", json_of(i), w.now());
+    invoice.status = crypto_pay::invoice_status::paid;
+    invoice.paid_at = state.now();
+    invoice.paid_asset = invoice.params.is_fiat ? invoice.params.accepted.front() : invoice.params.currency;
+    invoice.params.amount *= 10;
+    invoice.paid_amount = invoice.params.amount;
+    const auto& to = state.crypto_pay.apps.at(invoice.app);
+    return make_webhook(to, "another token", json_of(invoice), state.now());
 }
 
 webhook_request make_webhook(
@@ -88,40 +88,40 @@ webhook_request make_webhook(
         "", to.signing_secret};
 }
 
-webhook_request make_forged_webhook(const world& w, stripe::session s)
+webhook_request make_forged_webhook(const world& state, stripe::session session)
 {
-    auto to = w.stripe.accounts.at(s.account);
+    auto to = state.stripe.accounts.at(session.account);
     to.signing_secret = "whsec_another";
-    s.status = stripe::session_status::complete;
-    s.paid_at = w.now();
-    s.amount *= 10;
-    return make_webhook(to, "checkout.session.completed", json_of(s), w.now());
+    session.status = stripe::session_status::complete;
+    session.paid_at = state.now();
+    session.amount *= 10;
+    return make_webhook(to, "checkout.session.completed", json_of(session), state.now());
 }
 
 } // namespace
 
 struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::impl>
 {
-    impl(async::executor ex, world& the_world, wait_registry& the_waits)
-        : w(the_world), waiting(the_waits), client(ex, webhook_client_settings()), running(ex)
+    impl(async::executor ex, world& simulated, wait_registry& waits)
+        : state(simulated), waiting(waits), client(ex, webhook_client_settings()), running(ex)
     {}
 
     std::shared_ptr<webhook_delivery> log_delivery(target by, std::string_view event, std::string_view object)
     {
         const auto out = std::make_shared<webhook_delivery>();
-        out->at = w.now();
+        out->at = state.now();
         out->provider = by;
         out->event = event;
         out->object = object;
-        w.webhook_log.push_back(out);
+        state.webhook_log.push_back(out);
         return out;
     }
 
     // `forged` makes the additional webhook for the fault webhook_forged.
-    void dispatch_with_faults(const std::shared_ptr<webhook_delivery>& about, const webhook_request& l,
+    void dispatch_with_faults(const std::shared_ptr<webhook_delivery>& about, const webhook_request& webhook,
         const std::function<webhook_request()>& forged)
     {
-        const auto fault = w.faults.pick_webhook_fault(about->provider, about->event);
+        const auto fault = state.faults.pick_webhook_fault(about->provider, about->event);
         const auto kind = fault ? std::optional(fault->kind) : std::nullopt;
         about->fault = fault ? base::name_of(fault->kind) : "";
         if (kind == fault_kind::webhook_lost)
@@ -129,28 +129,28 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         if (kind == fault_kind::webhook_forged)
             send_forged(about->provider, about->object, forged());
         if (kind == fault_kind::webhook_doubled)
-            spawn_sending(log_delivery(about->provider, about->event, about->object), l, std::nullopt);
-        spawn_sending(about, l, fault);
+            spawn_sending(log_delivery(about->provider, about->event, about->object), webhook, std::nullopt);
+        spawn_sending(about, webhook, fault);
     }
 
-    void send_forged(target by, const std::string& object, const webhook_request& l)
+    void send_forged(target by, const std::string& object, const webhook_request& webhook)
     {
         const auto about = log_delivery(by, "forged", object);
         about->fault = base::name_of(fault_kind::webhook_forged);
-        running.spawn(
-            "forged webhook", [self = shared_from_this(), about, l] { return self->send_once(about, l); });
+        running.spawn("forged webhook",
+            [self = shared_from_this(), about, webhook] { return self->send_once(about, webhook); });
     }
 
-    void spawn_sending(const std::shared_ptr<webhook_delivery>& about, const webhook_request& l,
+    void spawn_sending(const std::shared_ptr<webhook_delivery>& about, const webhook_request& webhook,
         const std::optional<fault_rule>& fault)
     {
-        running.spawn("payment webhook", [self = shared_from_this(), about, l, fault] {
-            return self->send_with_retries(about, l, fault);
+        running.spawn("payment webhook", [self = shared_from_this(), about, webhook, fault] {
+            return self->send_with_retries(about, webhook, fault);
         });
     }
 
     async::task<void> send_with_retries(
-        std::shared_ptr<webhook_delivery> about, webhook_request l, std::optional<fault_rule> fault)
+        std::shared_ptr<webhook_delivery> about, webhook_request webhook, std::optional<fault_rule> fault)
     {
         const auto kind = fault ? fault->kind : fault_kind::latency;
         auto how = wait_registry::outcome::timed_out;
@@ -161,12 +161,12 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         if (how == wait_registry::outcome::stopped)
             co_return;
         if (kind == fault_kind::webhook_truncated) {
-            auto half = l;
+            auto half = webhook;
             half.body.resize(half.body.size() / 2);
             co_await send_once(about, half);
         }
 
-        std::chrono::milliseconds pause(w.settings.webhook_retry_ms);
+        std::chrono::milliseconds pause(state.settings.webhook_retry_ms);
         while (about->status != 200 && !are_retries_exhausted(*about)) {
             if (about->tries > 0) {
                 how = co_await waiting.wait(pause);
@@ -174,38 +174,40 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
                     co_return;
                 pause = std::min(pause * 2, max_retry_delay);
             }
-            co_await send_once(about, l);
+            co_await send_once(about, webhook);
         }
         waiting.notify(delivery_wait_key(about->provider));
     }
 
-    bool are_retries_exhausted(const webhook_delivery& n)
+    bool are_retries_exhausted(const webhook_delivery& delivery)
     {
-        if (w.webhook_log.empty()) // the sandbox was reset
+        if (state.webhook_log.empty()) // the sandbox was reset
             return true;
-        return n.provider == target::crypto_pay
-                   ? n.tries >= w.settings.crypto_pay_webhook_attempts
-                   : w.now() >=
-                         n.at + (n.provider == target::stripe ? stripe_retry_window : yookassa_retry_window);
+        return delivery.provider == target::crypto_pay
+                   ? delivery.tries >= state.settings.crypto_pay_webhook_attempts
+                   : state.now() >= delivery.at + (delivery.provider == target::stripe
+                                                          ? stripe_retry_window
+                                                          : yookassa_retry_window);
     }
 
-    async::task<void> send_once(std::shared_ptr<webhook_delivery> about, webhook_request l)
+    async::task<void> send_once(std::shared_ptr<webhook_delivery> about, webhook_request webhook)
     {
-        http::client_request r;
-        r.method = "POST";
-        r.url = l.url;
-        r.headers.set("Content-Type", "application/json");
-        if (!l.signature.empty())
-            r.headers.set("crypto-pay-api-signature", l.signature);
-        if (!l.stripe_secret.empty()) {
-            const auto time = std::to_string(unix_seconds(w.now()));
-            r.headers.set("Stripe-Signature",
-                "t=" + time + ",v1=" + base::to_hex(base::hmac_sha256(l.stripe_secret, time + "." + l.body)));
+        http::client_request request;
+        request.method = "POST";
+        request.url = webhook.url;
+        request.headers.set("Content-Type", "application/json");
+        if (!webhook.signature.empty())
+            request.headers.set("crypto-pay-api-signature", webhook.signature);
+        if (!webhook.stripe_secret.empty()) {
+            const auto time = std::to_string(unix_seconds(state.now()));
+            request.headers.set("Stripe-Signature",
+                "t=" + time + ",v1=" +
+                    base::to_hex(base::hmac_sha256(webhook.stripe_secret, time + "." + webhook.body)));
         }
-        r.body = l.body;
-        r.deadline = std::chrono::seconds(30);
+        request.body = webhook.body;
+        request.deadline = std::chrono::seconds(30);
         ++about->tries;
-        const auto response = co_await client.send(std::move(r));
+        const auto response = co_await client.send(std::move(request));
         about->status = response ? response->status : 0;
     }
 
@@ -219,56 +221,63 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
     void on_provider_event(std::string_view event, std::string_view object)
     {
         const bool is_refund = event.starts_with("refund.");
-        const auto* const refund = is_refund ? w.yookassa.find_refund(object) : nullptr;
+        const auto* const refund = is_refund ? state.yookassa.find_refund(object) : nullptr;
         const auto& payment =
-            *w.yookassa.find_payment(is_refund ? std::string_view(refund->payment) : object);
-        const auto& to = w.yookassa.shops.at(payment.shop);
+            *state.yookassa.find_payment(is_refund ? std::string_view(refund->payment) : object);
+        const auto& to = state.yookassa.shops.at(payment.shop);
         if (to.webhook_url.empty())
             return;
         dispatch_with_faults(log_delivery(target::yookassa, event, object),
             make_webhook(to, event, is_refund ? json_of(*refund) : json_of(payment, to)),
-            [&] { return make_forged_webhook(w, payment); });
+            [&] { return make_forged_webhook(state, payment); });
     }
 
-    void on_provider_event(const crypto_pay::invoice& i)
+    void on_provider_event(const crypto_pay::invoice& invoice)
     {
-        const auto& to = w.crypto_pay.apps.at(i.app);
+        const auto& to = state.crypto_pay.apps.at(invoice.app);
         if (!to.webhook_url.empty())
-            dispatch_with_faults(log_delivery(target::crypto_pay, "invoice_paid", std::to_string(i.id)),
-                make_webhook(to, to.token, json_of(i), w.now()), [&] { return make_forged_webhook(w, i); });
+            dispatch_with_faults(log_delivery(target::crypto_pay, "invoice_paid", std::to_string(invoice.id)),
+                make_webhook(to, to.token, json_of(invoice), state.now()),
+                [&] { return make_forged_webhook(state, invoice); });
     }
 
-    void on_provider_event(std::string_view event, const stripe::session& s, const stripe::reversal* r)
+    void on_provider_event(
+        std::string_view event, const stripe::session& session, const stripe::reversal* reversal)
     {
-        const auto& to = w.stripe.accounts.at(s.account);
+        const auto& to = state.stripe.accounts.at(session.account);
         if (!to.webhook_url.empty())
-            dispatch_with_faults(log_delivery(target::stripe, event, r != nullptr ? r->id : s.id),
-                make_webhook(to, event, r != nullptr ? json_of(*r, s) : json_of(s), w.now()),
-                [&] { return make_forged_webhook(w, s); });
+            dispatch_with_faults(
+                log_delivery(target::stripe, event, reversal != nullptr ? reversal->id : session.id),
+                make_webhook(to, event, reversal != nullptr ? json_of(*reversal, session) : json_of(session),
+                    state.now()),
+                [&] { return make_forged_webhook(state, session); });
     }
 
-    world& w;
+    world& state;
     wait_registry& waiting;
     http::client client;
     async::task_group running;
 };
 
-payment_webhooks::payment_webhooks(async::executor ex, world& w, wait_registry& waiting)
-    : impl_(std::make_shared<impl>(std::move(ex), w, waiting))
+payment_webhooks::payment_webhooks(async::executor ex, world& state, wait_registry& waiting)
+    : impl_(std::make_shared<impl>(std::move(ex), state, waiting))
 {
-    w.yookassa.on_event = [me = impl_.get()](std::string_view event, std::string_view object) {
+    state.yookassa.on_event = [me = impl_.get()](std::string_view event, std::string_view object) {
         me->on_provider_event(event, object);
     };
-    w.crypto_pay.on_paid = [me = impl_.get()](const crypto_pay::invoice& i) { me->on_provider_event(i); };
-    w.stripe.on_event = [me = impl_.get()](std::string_view event, const stripe::session& s,
-                            const stripe::reversal* r) { me->on_provider_event(event, s, r); };
+    state.crypto_pay.on_paid = [me = impl_.get()](
+                                   const crypto_pay::invoice& invoice) { me->on_provider_event(invoice); };
+    state.stripe.on_event = [me = impl_.get()](std::string_view event, const stripe::session& session,
+                                const stripe::reversal* reversal) {
+        me->on_provider_event(event, session, reversal);
+    };
 }
 
 payment_webhooks::~payment_webhooks()
 {
-    impl_->w.yookassa.on_event = nullptr;
-    impl_->w.crypto_pay.on_paid = nullptr;
-    impl_->w.stripe.on_event = nullptr;
+    impl_->state.yookassa.on_event = nullptr;
+    impl_->state.crypto_pay.on_paid = nullptr;
+    impl_->state.stripe.on_event = nullptr;
 }
 
 async::task<void> payment_webhooks::start()
@@ -281,19 +290,20 @@ async::task<void> payment_webhooks::stop()
     co_await impl_->running.close();
 }
 
-void payment_webhooks::send_forged_payment(const yookassa::payment& p)
+void payment_webhooks::send_forged_payment(const yookassa::payment& payment)
 {
-    impl_->send_forged(target::yookassa, p.id, make_forged_webhook(impl_->w, p));
+    impl_->send_forged(target::yookassa, payment.id, make_forged_webhook(impl_->state, payment));
 }
 
-void payment_webhooks::send_forged_payment(const crypto_pay::invoice& i)
+void payment_webhooks::send_forged_payment(const crypto_pay::invoice& invoice)
 {
-    impl_->send_forged(target::crypto_pay, std::to_string(i.id), make_forged_webhook(impl_->w, i));
+    impl_->send_forged(
+        target::crypto_pay, std::to_string(invoice.id), make_forged_webhook(impl_->state, invoice));
 }
 
-void payment_webhooks::send_forged_payment(const stripe::session& s)
+void payment_webhooks::send_forged_payment(const stripe::session& session)
 {
-    impl_->send_forged(target::stripe, s.id, make_forged_webhook(impl_->w, s));
+    impl_->send_forged(target::stripe, session.id, make_forged_webhook(impl_->state, session));
 }
 
 void payment_webhooks::run_later(std::chrono::milliseconds wait, std::function<void()> what)

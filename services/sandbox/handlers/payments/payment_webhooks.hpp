@@ -14,11 +14,11 @@
 
 namespace coursegate::sandbox {
 
-// Lives on one executor; `w` and `waiting` must outlive it. Sets the payment callbacks of `w`.
+// Lives on one executor; `state` and `waiting` must outlive it. Sets the payment callbacks of `state`.
 class payment_webhooks final : public async::component
 {
 public:
-    payment_webhooks(async::executor ex, world& w, wait_registry& waiting);
+    payment_webhooks(async::executor ex, world& state, wait_registry& waiting);
     ~payment_webhooks() override;
 
     std::string_view name() const override { return "payment-webhooks"; }
@@ -27,9 +27,9 @@ public:
     async::health check() const override { return {}; }
 
     // Sends a forged webhook that the payment is paid, whatever its real state.
-    void send_forged_payment(const yookassa::payment& p);
-    void send_forged_payment(const crypto_pay::invoice& i);
-    void send_forged_payment(const stripe::session& s);
+    void send_forged_payment(const yookassa::payment& payment);
+    void send_forged_payment(const crypto_pay::invoice& invoice);
+    void send_forged_payment(const stripe::session& session);
 
     // Runs `what` after `wait`, to simulate a slow bank. It is dropped if the sandbox stops first.
     void run_later(std::chrono::milliseconds wait, std::function<void()> what);

@@ -10,20 +10,20 @@
 
 namespace coursegate::sandbox {
 
-// Not thread safe; `w` must outlive it.
+// Not thread safe; `state` must outlive it.
 class stepik_api
 {
 public:
-    explicit stepik_api(world& w);
+    explicit stepik_api(world& state);
     ~stepik_api();
 
     // GET /api/{object} and /api/{object}/{id}: courses, sections, units, lessons, steps, course-grades,
     // progresses, submissions, attempts, members, groups, users, classes, students, stepics, email-addresses.
     // Another object: 404.
-    http::response handle_get(const http::request& r, response_info& info);
+    http::response handle_get(const http::request& request, response_info& info);
 
     // POST /api/course-grades/{id}/refresh: the row catches up with a staleness delay. Other posts: 405.
-    http::response handle_post(const http::request& r, response_info& info);
+    http::response handle_post(const http::request& request, response_info& info);
 
 private:
     struct impl;

@@ -11,31 +11,31 @@ namespace {
 
 constexpr std::size_t max_listed_users = 100;
 
-std::string user_button_html(const person& p, const std::string& what)
+std::string user_button_html(const person& person, const std::string& what)
 {
-    const auto id = std::to_string(p.id);
+    const auto id = std::to_string(person.id);
     return "<li><button name=\"allow\" value=\"" + id + "\"><strong>" +
-           html_escaped(p.first_name + " " + p.last_name) + "</strong> <span class=\"quiet\">" + what +
-           html_escaped(p.email) + " · " + id + "</span></button></li>";
+           html_escaped(person.first_name + " " + person.last_name) + "</strong> <span class=\"quiet\">" +
+           what + html_escaped(person.email) + " · " + id + "</span></button></li>";
 }
 
-http::response applications_page(const world& w)
+http::response applications_page(const world& state)
 {
     std::string rows;
-    for (const auto& c : w.classrooms())
-        for (const auto& [id, a] : w.applications())
-            if (a.account == c->course.owner)
-                rows += "<section class=\"card\"><h2>" + html_escaped(c->course.title) +
-                        "</h2><dl><dt>Course</dt><dd>" + std::to_string(c->course.id) +
+    for (const auto& classroom : state.classrooms())
+        for (const auto& [id, client] : state.applications())
+            if (client.account == classroom->course.owner)
+                rows += "<section class=\"card\"><h2>" + html_escaped(classroom->course.title) +
+                        "</h2><dl><dt>Course</dt><dd>" + std::to_string(classroom->course.id) +
                         "</dd><dt>Client ID</dt><dd>" + html_escaped(id) + "</dd><dt>Client secret</dt><dd>" +
-                        html_escaped(a.client_secret) + "</dd><dt>Boomstream API key</dt><dd>" +
-                        html_escaped(c->project_key) + "</dd></dl></section>";
+                        html_escaped(client.client_secret) + "</dd><dt>Boomstream API key</dt><dd>" +
+                        html_escaped(classroom->project_key) + "</dd></dl></section>";
     return render_in_layout("Stepik", "Your applications", rows);
 }
 
 } // namespace
 
-http::response sign_in_page(const world& w, const http::query& asked)
+http::response sign_in_page(const world& state, const http::query& asked)
 {
     std::string form = "<form class=\"card\" method=\"post\" action=\"/oauth2/authorize/\">";
     for (const auto* name :
@@ -45,11 +45,11 @@ http::response sign_in_page(const world& w, const http::query& asked)
                     html_escaped(*value) + "\">";
     std::string people;
     std::set<std::int64_t> listed;
-    for (const auto& c : w.classrooms())
-        if (const auto* const author = w.find_person(c->course.owner);
+    for (const auto& c : state.classrooms())
+        if (const auto* const author = state.find_person(c->course.owner);
             author != nullptr && listed.insert(author->id).second)
             people += user_button_html(*author, "author · ");
-    for (const auto& c : w.classrooms())
+    for (const auto& c : state.classrooms())
         for (const auto& e : c->grades.enrollments())
             if (listed.size() < max_listed_users && listed.insert(e.person->id).second)
                 people += user_button_html(*e.person, "");
@@ -60,10 +60,10 @@ http::response sign_in_page(const world& w, const http::query& asked)
             "value=\"1\">Authorize</button><button>Cancel</button></p></form>");
 }
 
-std::vector<http::route> stepik_page_routes(const world& w)
+std::vector<http::route> stepik_page_routes(const world& state)
 {
     return {{"GET", "/oauth2/applications/",
-        [&w](http::request&) -> async::task<http::response> { co_return applications_page(w); }}};
+        [&state](http::request&) -> async::task<http::response> { co_return applications_page(state); }}};
 }
 
 } // namespace coursegate::sandbox

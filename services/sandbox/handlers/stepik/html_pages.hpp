@@ -9,9 +9,9 @@ namespace coursegate::sandbox {
 
 // Real people are signed in at Stepik; here they choose who they are. `asked` holds the application's
 // authorization request.
-http::response sign_in_page(const world& w, const http::query& asked);
+http::response sign_in_page(const world& state, const http::query& asked);
 
 // /oauth2/applications/: each course's application with its secret, and the API key of its Boomstream project.
-std::vector<http::route> stepik_page_routes(const world& w);
+std::vector<http::route> stepik_page_routes(const world& state);
 
 } // namespace coursegate::sandbox

@@ -26,12 +26,12 @@ std::string form_decoded(const std::string& text)
 
 } // namespace
 
-http::response issue_stepik_token(world& w, const http::request& r, response_info& info)
+http::response issue_stepik_token(world& state, const http::request& request, response_info& info)
 {
-    const auto form = http::query::parse(r.body);
+    const auto form = http::query::parse(request.body);
     std::string id = form.get("client_id").value_or("");
     std::string secret = form.get("client_secret").value_or("");
-    const auto header = r.headers.get("Authorization").value_or("");
+    const auto header = request.headers.get("Authorization").value_or("");
     if (header.starts_with("Basic ")) {
         const auto plain = base::from_base64(header.substr(6));
         const auto colon = plain ? plain->find(':') : std::string::npos;
@@ -45,49 +45,50 @@ http::response issue_stepik_token(world& w, const http::request& r, response_inf
     if (grant != "client_credentials" && grant != "authorization_code" && grant != "refresh_token")
         return json_response(
             400, json{{"error", grant.empty() ? "invalid_request" : "unsupported_grant_type"}});
-    const auto* const a = w.find_application(id);
-    if (a == nullptr || !base::equal_in_constant_time(secret, a->client_secret) ||
-        !w.settings.client_secret_ok)
+    const auto* const client = state.find_application(id);
+    if (client == nullptr || !base::equal_in_constant_time(secret, client->client_secret) ||
+        !state.settings.client_secret_ok)
         return json_response(401, json{{"error", "invalid_client"}});
-    auto account = std::optional(a->account);
+    auto account = std::optional(client->account);
     if (grant == "authorization_code")
-        account = w.redeem_auth_code(form.get("code").value_or(""), *a, form.get("redirect_uri").value_or(""),
-            form.get("code_verifier").value_or(""));
+        account = state.redeem_auth_code(form.get("code").value_or(""), *client,
+            form.get("redirect_uri").value_or(""), form.get("code_verifier").value_or(""));
     if (grant == "refresh_token")
-        account = w.redeem_refresh_token(form.get("refresh_token").value_or(""), *a);
-    if (!account || (grant == "refresh_token" && w.settings.false_assumption == "S8"))
+        account = state.redeem_refresh_token(form.get("refresh_token").value_or(""), *client);
+    if (!account || (grant == "refresh_token" && state.settings.false_assumption == "S8"))
         return json_response(400, json{{"error", "invalid_grant"}});
-    json out{{"access_token", w.issue_token(*account)}, {"scope", "read write"},
-        {"expires_in", w.settings.token_seconds}, {"token_type", "Bearer"}};
+    json out{{"access_token", state.issue_token(*account)}, {"scope", "read write"},
+        {"expires_in", state.settings.token_seconds}, {"token_type", "Bearer"}};
     if (grant != "client_credentials")
-        out["refresh_token"] = w.issue_refresh_token(*a, *account);
+        out["refresh_token"] = state.issue_refresh_token(*client, *account);
     return json_response(200, out);
 }
 
-http::response authorize_at_stepik(world& w, const http::request& r, response_info& info)
+http::response authorize_at_stepik(world& state, const http::request& request, response_info& info)
 {
-    const auto asked = r.method == "POST" ? http::query::parse(r.body) : r.query;
+    const auto asked = request.method == "POST" ? http::query::parse(request.body) : request.query;
     const auto id = asked.get("client_id").value_or("");
     const auto back = asked.get("redirect_uri").value_or("");
     info.detail = "client " + id.substr(0, 40);
-    const auto* const a = w.find_application(id);
-    if (a == nullptr || !back.starts_with("http") || asked.get("response_type") != "code")
+    const auto* const client = state.find_application(id);
+    if (client == nullptr || !back.starts_with("http") || asked.get("response_type") != "code")
         return http::response::html(
             400, "<!doctype html><title>Error</title><h1>Error: invalid_request</h1>");
-    if (r.method != "POST")
-        return sign_in_page(w, asked);
+    if (request.method != "POST")
+        return sign_in_page(state, asked);
     auto to = back + (back.find('?') == std::string::npos ? "?" : "&");
     const auto allowed = asked.get("allow"); // a person's button, or the button beside the id field
     auto person = to_integer(asked.get("user").value_or(""));
     if (!person && allowed)
         person = to_integer(*allowed);
-    const bool is_known = allowed && person && w.find_person(*person) != nullptr;
+    const bool is_known = allowed && person && state.find_person(*person) != nullptr;
     if (is_known)
-        to += "code=" + w.issue_auth_code(*a, *person, back, asked.get("code_challenge").value_or(""));
+        to +=
+            "code=" + state.issue_auth_code(*client, *person, back, asked.get("code_challenge").value_or(""));
     else
         to += "error=access_denied";
-    if (const auto state = asked.get("state"))
-        to += "&state=" + base::percent_encode(*state);
+    if (const auto client_state = asked.get("state"))
+        to += "&state=" + base::percent_encode(*client_state);
     auto out = http::response::redirect(to, 302);
     if (is_known) // the sandbox's pages continue as the same person
         out.headers.set("Set-Cookie", "student=" + std::to_string(*person) + "; Path=/; SameSite=Lax");

@@ -7,8 +7,8 @@
 namespace coursegate::sandbox {
 
 // GET, POST /oauth2/authorize/: the consent page.
-http::response authorize_at_stepik(world& w, const http::request& r, response_info& info);
+http::response authorize_at_stepik(world& state, const http::request& request, response_info& info);
 // POST /oauth2/token/: client_credentials and authorization_code, with HTTP Basic or form fields.
-http::response issue_stepik_token(world& w, const http::request& r, response_info& info);
+http::response issue_stepik_token(world& state, const http::request& request, response_info& info);
 
 } // namespace coursegate::sandbox

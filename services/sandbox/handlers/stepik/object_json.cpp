@@ -56,72 +56,72 @@ void set_dates(json& object, const section_dates& dates, bool are_own, base::tim
 
 } // namespace
 
-std::string format_stepik_time(base::time_point t)
+std::string format_stepik_time(base::time_point time)
 {
-    const auto text = base::to_iso8601(t);
+    const auto text = base::to_iso8601(time);
     return text.substr(0, text.substr(20, 3) == "000" ? 19 : 23) + "Z";
 }
 
-stepik_objects::stepik_objects(world& w)
-    : w_(w), templates_(json::parse(embedded_file("course/templates.json")))
+stepik_objects::stepik_objects(world& state)
+    : world_(state), templates_(json::parse(embedded_file("course/templates.json")))
 {}
 
-std::optional<caller> stepik_objects::authenticate(const http::request& r) const
+std::optional<caller> stepik_objects::authenticate(const http::request& request) const
 {
-    const auto header = r.headers.get("Authorization");
+    const auto header = request.headers.get("Authorization");
     if (!header)
-        return caller{0, absolute_url(r, "")};
+        return caller{0, absolute_url(request, "")};
     if (!header->starts_with("Bearer "))
         return std::nullopt;
-    const auto account = w_.account_of_token(header->substr(7));
-    if (!account && !w_.settings.refuses_quietly)
+    const auto account = world_.account_of_token(header->substr(7));
+    if (!account && !world_.settings.refuses_quietly)
         return std::nullopt;
-    return caller{account.value_or(0), absolute_url(r, "")};
+    return caller{account.value_or(0), absolute_url(request, "")};
 }
 
-bool stepik_objects::is_staff(const caller& c, const sandbox::course& of) const
+bool stepik_objects::is_staff(const caller& requester, const sandbox::course& of) const
 {
-    return c.account != 0 && c.account == of.owner;
+    return requester.account != 0 && requester.account == of.owner;
 }
 
-bool stepik_objects::may_see_grades(const caller& c, const sandbox::course& of) const
+bool stepik_objects::may_see_grades(const caller& requester, const sandbox::course& of) const
 {
-    return is_staff(c, of) && !of.is_free && w_.settings.grade_book_enabled;
+    return is_staff(requester, of) && !of.is_free && world_.settings.grade_book_enabled;
 }
 
-bool stepik_objects::may_see_learners(const caller& c, const sandbox::course& of) const
+bool stepik_objects::may_see_learners(const caller& requester, const sandbox::course& of) const
 {
-    return is_staff(c, of) && w_.settings.learners_group_visible;
+    return is_staff(requester, of) && world_.settings.learners_group_visible;
 }
 
 classroom* stepik_objects::find_by_group(std::int64_t group) const
 {
     const auto at = std::ranges::find_if(
-        w_.classrooms(), [&](const auto& c) { return c->course.learners_group == group; });
-    return at == w_.classrooms().end() ? nullptr : at->get();
+        world_.classrooms(), [&](const auto& c) { return c->course.learners_group == group; });
+    return at == world_.classrooms().end() ? nullptr : at->get();
 }
 
-std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& c) const
+std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& requester) const
 {
-    const auto* const entry = w_.find_course(id);
+    const auto* const entry = world_.find_course(id);
     if (entry == nullptr)
         return std::nullopt;
     const auto& from = entry->course;
     auto out = templates_.at("course");
     auto sections = json::array();
     int units = 0, quizzes = 0, challenges = 0, learners = 0;
-    for (const auto& s : from.sections()) {
-        sections.push_back(s.id);
-        units += static_cast<int>(s.lessons.size());
-        for (const auto& l : s.lessons)
-            for (const auto& st : l.steps)
-                (st.review ? challenges : quizzes) += st.is_theory() ? 0 : 1;
+    for (const auto& section : from.sections()) {
+        sections.push_back(section.id);
+        units += static_cast<int>(section.lessons.size());
+        for (const auto& l : section.lessons)
+            for (const auto& step : l.steps)
+                (step.review ? challenges : quizzes) += step.is_theory() ? 0 : 1;
     }
     for (const auto& e : entry->grades.enrollments())
         learners += e.is_teacher || e.has_left ? 0 : 1;
     const auto text = std::to_string(id);
     out["id"] = id;
-    out["cover"] = c.site + "/media/cache/images/courses/" + text + "/cover.png";
+    out["cover"] = requester.site + "/media/cache/images/courses/" + text + "/cover.png";
     out["instructors"] = json::array({from.owner});
     out["authors"] = json::array({from.owner});
     out["owner"] = from.owner;
@@ -138,21 +138,23 @@ std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& c
     out["canonical_url"] = "https://stepik.org/course/" + text + "/";
     out["title"] = from.title;
     out["slug"] = slug(from.title, id);
-    if (const auto* const e = entry->grades.find_enrollment(c.account); e != nullptr && !e->has_left) {
+    if (const auto* const student = entry->grades.find_enrollment(requester.account);
+        student != nullptr && !student->has_left)
+    {
         out["enrollment"] = id;
-        if (e->is_teacher)
+        if (student->is_teacher)
             out["actions"]["assist_course"] = "#";
     }
     if (!from.sections().empty() && !from.sections().front().lessons.empty()) {
         out["first_lesson"] = from.sections().front().lessons.front().id;
         out["first_unit"] = from.sections().front().lessons.front().unit;
     }
-    if (is_staff(c, from)) {
+    if (is_staff(requester, from)) {
         for (auto& [name, action] : out["actions"].items())
             if (action.contains("needs_permission"))
                 action["enabled"] = true;
-        out["actions"]["view_grade_book"]["enabled"] = w_.settings.grade_book_enabled;
-        out["actions"]["view_grade_book_page"]["enabled"] = w_.settings.grade_book_enabled;
+        out["actions"]["view_grade_book"]["enabled"] = world_.settings.grade_book_enabled;
+        out["actions"]["view_grade_book_page"]["enabled"] = world_.settings.grade_book_enabled;
         for (const auto* action : {"assist_course", "admin_course"})
             out["actions"][action] = "#";
         if (from.is_free)
@@ -166,7 +168,7 @@ std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& c
             out[group] = from.learners_group + offset;
             offset += 10'000;
         }
-        if (!w_.settings.learners_group_visible)
+        if (!world_.settings.learners_group_visible)
             out["learners_group"] = nullptr;
     }
     return out;
@@ -174,24 +176,24 @@ std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& c
 
 std::optional<json> stepik_objects::section_json(std::int64_t id) const
 {
-    for (const auto& entry : w_.classrooms()) {
+    for (const auto& entry : world_.classrooms()) {
         int position = 0;
-        for (const auto& s : entry->course.sections()) {
+        for (const auto& section : entry->course.sections()) {
             ++position;
-            if (s.id != id)
+            if (section.id != id)
                 continue;
             auto out = templates_.at("section");
             auto units = json::array();
-            for (const auto& l : s.lessons)
+            for (const auto& l : section.lessons)
                 units.push_back(l.unit);
             out["id"] = id;
             out["course"] = entry->course.id;
             out["units"] = units;
             out["position"] = position;
             out["progress"] = "79-" + std::to_string(id);
-            out["title"] = s.title;
-            out["slug"] = slug(s.title, id);
-            set_dates(out, s.dates, true, w_.now());
+            out["title"] = section.title;
+            out["slug"] = slug(section.title, id);
+            set_dates(out, section.dates, true, world_.now());
             return out;
         }
     }
@@ -200,23 +202,23 @@ std::optional<json> stepik_objects::section_json(std::int64_t id) const
 
 std::optional<json> stepik_objects::unit_json(std::int64_t id) const
 {
-    for (const auto& entry : w_.classrooms()) {
-        for (const auto& s : entry->course.sections()) {
+    for (const auto& entry : world_.classrooms()) {
+        for (const auto& section : entry->course.sections()) {
             int position = 0;
-            for (const auto& l : s.lessons) {
+            for (const auto& lesson : section.lessons) {
                 ++position;
-                if (l.unit != id)
+                if (lesson.unit != id)
                     continue;
                 auto out = templates_.at("unit");
                 auto assignments = json::array();
-                for (const auto& st : l.steps)
-                    assignments.push_back(st.id + 115'000); // invented, one per step
+                for (const auto& step : lesson.steps)
+                    assignments.push_back(step.id + 115'000); // invented, one per step
                 out["id"] = id;
-                out["section"] = s.id;
-                out["lesson"] = l.id;
+                out["section"] = section.id;
+                out["lesson"] = lesson.id;
                 out["assignments"] = assignments;
                 out["position"] = position;
-                set_dates(out, s.dates, false, w_.now());
+                set_dates(out, section.dates, false, world_.now());
                 return out;
             }
         }
@@ -224,7 +226,7 @@ std::optional<json> stepik_objects::unit_json(std::int64_t id) const
     return std::nullopt;
 }
 
-std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& c) const
+std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& requester) const
 {
     const sandbox::lesson* found = nullptr;
     auto courses = json::array();
@@ -233,20 +235,20 @@ std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& c
     bool is_public = false;
     int passed_by = 0, viewed_by = 0;
     std::int64_t owner = 0;
-    for (const auto& entry : w_.classrooms()) {
-        const auto* const l = entry->course.find_lesson(id);
-        if (l == nullptr)
+    for (const auto& entry : world_.classrooms()) {
+        const auto* const lesson = entry->course.find_lesson(id);
+        if (lesson == nullptr)
             continue;
         const auto& first = entry->course.sections().front();
         is_public = is_public || (!first.lessons.empty() && first.lessons.front().id == id);
         if (found == nullptr)
             owner = entry->course.owner;
-        found = l;
+        found = lesson;
         courses.push_back(entry->course.id);
-        units.push_back(l->unit);
-        sees = sees || is_staff(c, entry->course);
-        for (const auto& st : l->steps) {
-            const auto n = entry->grades.count_passed_by(st);
+        units.push_back(lesson->unit);
+        sees = sees || is_staff(requester, entry->course);
+        for (const auto& step : lesson->steps) {
+            const auto n = entry->grades.count_passed_by(step);
             viewed_by = std::max(viewed_by, n);
             passed_by = passed_by == 0 ? n : std::min(passed_by, n);
         }
@@ -256,12 +258,12 @@ std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& c
     auto out = templates_.at("lesson");
     auto steps = json::array();
     if (sees || is_public)
-        for (const auto& st : found->steps)
-            steps.push_back(st.id);
+        for (const auto& step : found->steps)
+            steps.push_back(step.id);
     out["id"] = id;
     out["steps"] = steps;
     out["actions"] = sees || is_public ? json{{"learn_lesson", "#"}} : json::object();
-    out["progress"] = c.account == 0 ? json(nullptr) : json("76-" + std::to_string(id));
+    out["progress"] = requester.account == 0 ? json(nullptr) : json("76-" + std::to_string(id));
     out["subscriptions"] = subscriptions_json("76", id);
     out["viewed_by"] = viewed_by;
     out["passed_by"] = passed_by;
@@ -278,11 +280,11 @@ std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& c
     return out;
 }
 
-std::optional<json> stepik_objects::step_json(std::int64_t id, const caller& c) const
+std::optional<json> stepik_objects::step_json(std::int64_t id, const caller& requester) const
 {
-    for (const auto& entry : w_.classrooms()) {
+    for (const auto& entry : world_.classrooms()) {
         const auto location = entry->course.find_step(id);
-        if (location.step == nullptr || !may_see_lesson(*entry, *location.lesson, c))
+        if (location.step == nullptr || !may_see_lesson(*entry, *location.lesson, requester))
             continue;
         const auto text = std::to_string(id);
         auto out = templates_.at("step");
@@ -315,13 +317,13 @@ std::optional<json> stepik_objects::step_json(std::int64_t id, const caller& c) 
     return std::nullopt;
 }
 
-std::optional<json> stepik_objects::step_source_json(std::int64_t id, const caller& c) const
+std::optional<json> stepik_objects::step_source_json(std::int64_t id, const caller& requester) const
 {
-    for (const auto& entry : w_.classrooms())
+    for (const auto& entry : world_.classrooms())
         if (const auto location = entry->course.find_step(id);
-            location.step != nullptr && is_staff(c, entry->course))
+            location.step != nullptr && is_staff(requester, entry->course))
         {
-            auto out = step_json(id, c).value();
+            auto out = step_json(id, requester).value();
             out["cost"] = location.step->worth;
             out["block"].update(generate_step_source(*location.step));
             return out;
@@ -330,27 +332,27 @@ std::optional<json> stepik_objects::step_source_json(std::int64_t id, const call
 }
 
 bool stepik_objects::may_see_lesson(
-    const classroom& course_state, const sandbox::lesson& l, const caller& c) const
+    const classroom& course_state, const sandbox::lesson& lesson, const caller& requester) const
 {
-    if (is_staff(c, course_state.course))
+    if (is_staff(requester, course_state.course))
         return true;
     const auto& first = course_state.course.sections().front();
-    return !first.lessons.empty() && first.lessons.front().id == l.id;
+    return !first.lessons.empty() && first.lessons.front().id == lesson.id;
 }
 
 std::optional<json> stepik_objects::user_json(std::int64_t id) const
 {
-    const auto* const p = w_.find_person(id);
-    if (p == nullptr)
+    const auto* const person = world_.find_person(id);
+    if (person == nullptr)
         return std::nullopt;
     auto out = templates_.at("user");
     out["id"] = id;
     out["profile"] = id;
-    out["first_name"] = p->first_name;
-    out["last_name"] = p->last_name;
-    out["full_name"] = p->first_name + " " + p->last_name;
+    out["first_name"] = person->first_name;
+    out["last_name"] = person->last_name;
+    out["full_name"] = person->first_name + " " + person->last_name;
     out["avatar"] = "https://stepik.org/users/" + std::to_string(id) + "/deadbeef/avatar.svg";
-    out["join_date"] = format_stepik_time(p->joined_at);
+    out["join_date"] = format_stepik_time(person->joined_at);
     out["knowledge"] = id % 1000;
     out["solved_steps_count"] = id % 1000;
     return out;

@@ -7,18 +7,18 @@
 
 namespace coursegate::sandbox {
 
-std::optional<requested_page> parse_page_params(const http::request& r, const settings& s)
+std::optional<requested_page> parse_page_params(const http::request& request, const settings& options)
 {
     requested_page out;
-    out.size = std::max(1, s.page_size);
-    if (const auto asked = r.query.get("page_size"); asked && s.honour_page_size)
+    out.size = std::max(1, options.page_size);
+    if (const auto asked = request.query.get("page_size"); asked && options.honour_page_size)
         if (const auto n = to_integer(*asked); n && *n > 0)
             out.size = static_cast<int>(std::min<std::int64_t>(*n, 100));
-    if (const auto asked = r.query.get("page")) {
-        const auto n = to_integer(*asked);
-        if (!n || *n < 1 || *n > 100'000'000)
+    if (const auto asked = request.query.get("page")) {
+        const auto number = to_integer(*asked);
+        if (!number || *number < 1 || *number > 100'000'000)
             return std::nullopt;
-        out.page = static_cast<int>(*n);
+        out.page = static_cast<int>(*number);
     }
     return out;
 }
@@ -33,19 +33,22 @@ std::string list_json_prefix(const std::string& name, int page, bool has_next, b
     return out;
 }
 
-http::response paginated_response(const http::request& r, const settings& s, const std::string& name,
-    const std::vector<std::int64_t>& all, const object_printer& print, const std::string& side_loaded)
+http::response paginated_response(const http::request& request, const settings& options,
+    const std::string& name, const std::vector<std::int64_t>& all, const object_printer& print,
+    const std::string& side_loaded)
 {
-    const auto p = parse_page_params(r, s);
-    if (!p)
+    const auto requested = parse_page_params(request, options);
+    if (!requested)
         return detail_response(404, "Invalid page.");
-    const bool by_ids = !requested_ids(r).empty();
-    const auto size = by_ids ? std::max<std::size_t>(all.size(), 1) : static_cast<std::size_t>(p->size);
-    const auto first = (static_cast<std::size_t>(p->page) - 1) * size;
+    const bool by_ids = !requested_ids(request).empty();
+    const auto size =
+        by_ids ? std::max<std::size_t>(all.size(), 1) : static_cast<std::size_t>(requested->size);
+    const auto first = (static_cast<std::size_t>(requested->page) - 1) * size;
     const auto last = std::min(first + size, all.size());
-    if (p->page > 1 && first >= all.size() && s.strict_pages)
+    if (requested->page > 1 && first >= all.size() && options.strict_pages)
         return detail_response(404, "Invalid page.");
-    auto body = list_json_prefix(name, p->page, first < all.size() && last < all.size(), p->page > 1);
+    auto body =
+        list_json_prefix(name, requested->page, first < all.size() && last < all.size(), requested->page > 1);
     bool is_first = true;
     for (auto i = first; i < last; ++i) {
         const auto item = print(all[i]);
@@ -60,28 +63,28 @@ http::response paginated_response(const http::request& r, const settings& s, con
     return json_response(200, std::move(body));
 }
 
-std::vector<std::string> requested_ids(const http::request& r)
+std::vector<std::string> requested_ids(const http::request& request)
 {
-    return r.query.get_all("ids[]");
+    return request.query.get_all("ids[]");
 }
 
-std::optional<http::response> respond_by_ids(const http::request& r, const settings& s,
+std::optional<http::response> respond_by_ids(const http::request& request, const settings& options,
     const std::string& name, const object_printer& print, const std::string& side_loaded)
 {
-    if (const auto at = r.path_parameters.find("item"); at != r.path_parameters.end()) {
+    if (const auto at = request.path_parameters.find("item"); at != request.path_parameters.end()) {
         const auto id = to_integer(at->second);
         const auto found = id ? print(*id) : std::nullopt;
         if (!found)
             return not_found();
-        return paginated_response(r, s, name, {*id}, print, side_loaded);
+        return paginated_response(request, options, name, {*id}, print, side_loaded);
     }
-    const auto asked = requested_ids(r);
+    const auto asked = requested_ids(request);
     if (asked.empty())
         return std::nullopt;
-    if (asked.size() > static_cast<std::size_t>(s.max_ids)) {
-        if (s.too_many_ids_status == 400)
+    if (asked.size() > static_cast<std::size_t>(options.max_ids)) {
+        if (options.too_many_ids_status == 400)
             return detail_response(400, "Too many ids.");
-        return http::response::text(s.too_many_ids_status,
+        return http::response::text(options.too_many_ids_status,
             "<html>\r\n<head><title>414 Request-URI Too Large</title></head>\r\n<body>\r\n"
             "<center><h1>414 Request-URI Too Large</h1></center>\r\n<hr><center>nginx</center>\r\n"
             "</body>\r\n</html>\r\n",
@@ -91,12 +94,12 @@ std::optional<http::response> respond_by_ids(const http::request& r, const setti
     for (const auto& text : asked)
         if (const auto id = to_integer(text); id && std::ranges::find(ids, *id) == ids.end() && print(*id))
             ids.push_back(*id);
-    return paginated_response(r, s, name, ids, print, side_loaded);
+    return paginated_response(request, options, name, ids, print, side_loaded);
 }
 
-std::optional<std::int64_t> query_integer(const http::request& r, const char* name)
+std::optional<std::int64_t> query_integer(const http::request& request, const char* name)
 {
-    const auto text = r.query.get(name);
+    const auto text = request.query.get(name);
     return text ? to_integer(*text) : std::nullopt;
 }
 

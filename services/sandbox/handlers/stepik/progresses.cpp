@@ -28,22 +28,22 @@ nlohmann::ordered_json step_progress_json(const step& task, const enrollment& st
 
 } // namespace
 
-http::response get_own_progress(world& w, const http::request& r, std::int64_t account)
+http::response get_own_progress(world& state, const http::request& request, std::int64_t account)
 {
-    if (account == 0 && !w.settings.refuses_quietly)
+    if (account == 0 && !state.settings.refuses_quietly)
         return not_authenticated();
-    const auto requested = requested_ids(r);
-    if (std::ssize(requested) > w.settings.max_ids)
-        return detail_response(w.settings.too_many_ids_status, "Too many ids.");
+    const auto requested = requested_ids(request);
+    if (std::ssize(requested) > state.settings.max_ids)
+        return detail_response(state.settings.too_many_ids_status, "Too many ids.");
     std::vector<std::int64_t> step_ids;
     for (const auto& id : requested)
         if (id.starts_with(step_type))
             step_ids.push_back(to_integer(id.substr(step_type.size())).value_or(0));
-    for (const auto& entry : w.classrooms())
-        entry->grades.reveal_due_passes(w.now());
-    return paginated_response(
-        r, w.settings, "progresses", step_ids, [&](std::int64_t id) -> std::optional<nlohmann::ordered_json> {
-            for (const auto& entry : w.classrooms()) {
+    for (const auto& entry : state.classrooms())
+        entry->grades.reveal_due_passes(state.now());
+    return paginated_response(request, state.settings, "progresses", step_ids,
+        [&](std::int64_t id) -> std::optional<nlohmann::ordered_json> {
+            for (const auto& entry : state.classrooms()) {
                 const auto* const student = entry->grades.find_enrollment(account);
                 if (student == nullptr || student->has_left)
                     continue;

@@ -7,6 +7,6 @@
 namespace coursegate::sandbox {
 
 // Omits the steps of courses in which `account` is not enrolled, and ids of any other type.
-http::response get_own_progress(world& w, const http::request& r, std::int64_t account);
+http::response get_own_progress(world& state, const http::request& request, std::int64_t account);
 
 } // namespace coursegate::sandbox

@@ -9,6 +9,6 @@
 namespace coursegate::sandbox {
 
 // The members "text" and "source" of the step's block.
-nlohmann::ordered_json generate_step_source(const step& s);
+nlohmann::ordered_json generate_step_source(const step& step);
 
 } // namespace coursegate::sandbox

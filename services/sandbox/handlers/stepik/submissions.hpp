@@ -7,7 +7,8 @@
 namespace coursegate::sandbox {
 
 http::response get_submissions(
-    world& w, const stepik_objects& objects, const http::request& r, const caller& c);
-http::response get_attempts(world& w, const stepik_objects& objects, const http::request& r, const caller& c);
+    world& state, const stepik_objects& objects, const http::request& request, const caller& requester);
+http::response get_attempts(
+    world& state, const stepik_objects& objects, const http::request& request, const caller& requester);
 
 } // namespace coursegate::sandbox

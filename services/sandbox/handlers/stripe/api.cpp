@@ -18,7 +18,7 @@ namespace {
 class stripe_parameters
 {
 public:
-    explicit stripe_parameters(const http::query& q) : left_(q.all().begin(), q.all().end()) {}
+    explicit stripe_parameters(const http::query& query) : left_(query.all().begin(), query.all().end()) {}
 
     bool has(const std::string& name) const { return left_.contains(name); }
     std::string text(const std::string& name)
@@ -77,68 +77,70 @@ std::string format_stripe_json(const json& body)
 
 // Another account's session is reported as missing.
 stripe::session& require_session(
-    world& w, const std::string& account, const std::string& id, std::string_view prefix)
+    world& state, const std::string& account, const std::string& id, std::string_view prefix)
 {
-    auto* const s = w.stripe.find_session(id);
-    if (s == nullptr || s->account != account || !id.starts_with(prefix))
+    auto* const session = state.stripe.find_session(id);
+    if (session == nullptr || session->account != account || !id.starts_with(prefix))
         throw stripe::api_error(404, "resource_missing", "No such object: '" + id + "'");
-    return *s;
+    return *session;
 }
 
 json create_checkout_session(
-    world& w, const std::string& account, const http::request& r, stripe_parameters& p)
+    world& state, const std::string& account, const http::request& request, stripe_parameters& input)
 {
-    stripe::session s;
-    s.account = account;
-    if (p.required("mode") != "payment")
+    stripe::session session;
+    session.account = account;
+    if (input.required("mode") != "payment")
         throw stripe::api_error(400, "", "The sandbox supports the mode `payment` only.", "mode");
-    for (int i = 0; i == 0 || p.has("line_items[" + std::to_string(i) + "][quantity]"); ++i) {
+    for (int i = 0; i == 0 || input.has("line_items[" + std::to_string(i) + "][quantity]"); ++i) {
         const auto item = "line_items[" + std::to_string(i) + "]";
-        s.amount += p.number(item + "[quantity]", 999'999) *
-                    p.number(item + "[price_data][unit_amount]", 9'999'999'999);
-        s.currency = p.required(item + "[price_data][currency]");
-        s.title += (i == 0 ? "" : ", ") + p.required(item + "[price_data][product_data][name]");
+        session.amount += input.number(item + "[quantity]", 999'999) *
+                          input.number(item + "[price_data][unit_amount]", 9'999'999'999);
+        session.currency = input.required(item + "[price_data][currency]");
+        session.title += (i == 0 ? "" : ", ") + input.required(item + "[price_data][product_data][name]");
     }
-    if (s.currency != "usd" && s.currency != "eur" && s.currency != "uah")
+    if (session.currency != "usd" && session.currency != "eur" && session.currency != "uah")
         throw stripe::api_error(
             400, "", "The sandbox supports usd, eur and uah only.", "line_items[0][price_data][currency]");
-    s.success_url = p.required("success_url");
-    s.cancel_url = p.text("cancel_url");
-    if (!s.success_url.starts_with("http") || !(s.cancel_url.empty() || s.cancel_url.starts_with("http")))
+    session.success_url = input.required("success_url");
+    session.cancel_url = input.text("cancel_url");
+    if (!session.success_url.starts_with("http") ||
+        !(session.cancel_url.empty() || session.cancel_url.starts_with("http")))
         throw stripe::api_error(400, "url_invalid", "Not a valid URL", "success_url");
-    s.reference = p.text("client_reference_id");
-    s.email = p.text("customer_email");
-    s.description = p.text("payment_intent_data[description]");
-    p.text("payment_intent_data[capture_method]"); // every payment is captured at once
-    p.text("payment_method_types[0]");             // and by card
-    const bool makes_customer = p.text("customer_creation") == "always";
-    s.saves_card = p.text("payment_intent_data[setup_future_usage]") == "off_session" && makes_customer;
-    s.metadata = p.metadata();
-    if (p.has("expires_at"))
-        s.expires_at = p.time("expires_at");
-    p.reject_unknown();
-    s.url = absolute_url(r, "/stripe/pay/");
-    return json_of(w.stripe.create_session(std::move(s)));
+    session.reference = input.text("client_reference_id");
+    session.email = input.text("customer_email");
+    session.description = input.text("payment_intent_data[description]");
+    input.text("payment_intent_data[capture_method]"); // every payment is captured at once
+    input.text("payment_method_types[0]");             // and by card
+    const bool makes_customer = input.text("customer_creation") == "always";
+    session.saves_card =
+        input.text("payment_intent_data[setup_future_usage]") == "off_session" && makes_customer;
+    session.metadata = input.metadata();
+    if (input.has("expires_at"))
+        session.expires_at = input.time("expires_at");
+    input.reject_unknown();
+    session.url = absolute_url(request, "/stripe/pay/");
+    return json_of(state.stripe.create_session(std::move(session)));
 }
 
 // A decline is an error that carries the PaymentIntent.
-json create_payment_intent(world& w, const std::string& account, stripe_parameters& p)
+json create_payment_intent(world& state, const std::string& account, stripe_parameters& input)
 {
-    stripe::session s;
-    s.account = account;
-    s.amount = p.number("amount", 999'999'99);
-    s.currency = p.required("currency");
-    s.customer = p.required("customer");
-    s.card = p.required("payment_method");
-    s.title = s.description = p.text("description");
-    s.metadata = p.metadata();
-    if (p.required("confirm") != "true" || p.required("off_session") != "true")
+    stripe::session session;
+    session.account = account;
+    session.amount = input.number("amount", 999'999'99);
+    session.currency = input.required("currency");
+    session.customer = input.required("customer");
+    session.card = input.required("payment_method");
+    session.title = session.description = input.text("description");
+    session.metadata = input.metadata();
+    if (input.required("confirm") != "true" || input.required("off_session") != "true")
         throw stripe::api_error(400, "", "The sandbox only charges saved cards off session.", "off_session");
-    p.text("payment_method_types[0]");
-    p.text("capture_method");
-    const auto expand = p.text("expand[0]");
-    p.reject_unknown();
-    auto intent = payment_intent_json(w.stripe.charge_saved_card(std::move(s)), expand);
+    input.text("payment_method_types[0]");
+    input.text("capture_method");
+    const auto expand = input.text("expand[0]");
+    input.reject_unknown();
+    auto intent = payment_intent_json(state.stripe.charge_saved_card(std::move(session)), expand);
     if (intent["last_payment_error"].is_null())
         return intent;
     json out;
@@ -147,44 +149,46 @@ json create_payment_intent(world& w, const std::string& account, stripe_paramete
     return out;
 }
 
-json saved_card_json(world& w, const std::string& account, const std::string& id)
+json saved_card_json(world& state, const std::string& account, const std::string& id)
 {
-    const auto& customer = w.stripe.require_card(account, id).customer;
+    const auto& customer = state.stripe.require_card(account, id).customer;
     return {{"id", id}, {"object", "payment_method"}, {"type", "card"},
         {"customer", customer.empty() ? json() : json(customer)}};
 }
 
-json handle_stripe_post(world& w, const std::string& account, const http::request& r, stripe_parameters p)
+json handle_stripe_post(
+    world& state, const std::string& account, const http::request& request, stripe_parameters input)
 {
-    if (r.path.ends_with("/sessions"))
-        return create_checkout_session(w, account, r, p);
-    if (r.path.ends_with("/payment_intents"))
-        return create_payment_intent(w, account, p);
-    if (r.path.ends_with("/detach")) {
-        w.stripe.detach_card(account, r.path_parameters.at("item"));
-        return saved_card_json(w, account, r.path_parameters.at("item"));
+    if (request.path.ends_with("/sessions"))
+        return create_checkout_session(state, account, request, input);
+    if (request.path.ends_with("/payment_intents"))
+        return create_payment_intent(state, account, input);
+    if (request.path.ends_with("/detach")) {
+        state.stripe.detach_card(account, request.path_parameters.at("item"));
+        return saved_card_json(state, account, request.path_parameters.at("item"));
     }
-    if (r.path.ends_with("/expire")) {
-        auto& s = require_session(w, account, r.path_parameters.at("item"), "cs_");
-        if (!w.stripe.expire_session(s))
+    if (request.path.ends_with("/expire")) {
+        auto& session = require_session(state, account, request.path_parameters.at("item"), "cs_");
+        if (!state.stripe.expire_session(session))
             throw stripe::api_error(400, "", "Only Checkout Sessions with a status of open can be expired.");
-        return json_of(s);
+        return json_of(session);
     }
-    auto& s = require_session(w, account, p.required("payment_intent"), "pi_");
-    const auto amount = p.has("amount") ? std::optional(p.number("amount", 9'999'999'999)) : std::nullopt;
-    auto metadata = p.metadata();
-    p.text("reason");
-    p.reject_unknown();
-    return json_of(w.stripe.create_refund(s, amount, std::move(metadata), "api"), s);
+    auto& session = require_session(state, account, input.required("payment_intent"), "pi_");
+    const auto amount =
+        input.has("amount") ? std::optional(input.number("amount", 9'999'999'999)) : std::nullopt;
+    auto metadata = input.metadata();
+    input.text("reason");
+    input.reject_unknown();
+    return json_of(state.stripe.create_refund(session, amount, std::move(metadata), "api"), session);
 }
 
 // With a key, the same parameters get the first response, whatever has happened since. A rejection does not use up the
 // key.
-http::response post_idempotently(world& w, const std::string& account, const http::request& r)
+http::response post_idempotently(world& state, const std::string& account, const http::request& request)
 {
-    const auto key = r.headers.get("Idempotency-Key").value_or("");
-    const auto asked = r.path + " " + r.body;
-    if (const auto* const known = key.empty() ? nullptr : w.stripe.find_cached_response(account, key)) {
+    const auto key = request.headers.get("Idempotency-Key").value_or("");
+    const auto asked = request.path + " " + request.body;
+    if (const auto* const known = key.empty() ? nullptr : state.stripe.find_cached_response(account, key)) {
         if (known->request != asked) {
             stripe::api_error reused(
                 400, "", "Keys for idempotent requests can only be used with the same parameters.");
@@ -195,33 +199,34 @@ http::response post_idempotently(world& w, const std::string& account, const htt
         out.headers.set("Idempotent-Replayed", "true");
         return out;
     }
-    const auto result = handle_stripe_post(w, account, r, stripe_parameters(http::query::parse(r.body)));
+    const auto result =
+        handle_stripe_post(state, account, request, stripe_parameters(http::query::parse(request.body)));
     const int status = result.contains("error") ? 402 : 200;
     const auto body = format_stripe_json(result);
     if (!key.empty())
-        w.stripe.cache_response(account, key, {asked, body, {}, status});
+        state.stripe.cache_response(account, key, {asked, body, {}, status});
     return stripe_response(status, body);
 }
 
-bool has_id(const stripe::session& s, const std::string& id)
+bool has_id(const stripe::session& session, const std::string& id)
 {
-    return s.id == id || s.intent == id;
+    return session.id == id || session.intent == id;
 }
-bool has_id(const stripe::reversal& r, const std::string& id)
+bool has_id(const stripe::reversal& reversal, const std::string& id)
 {
-    return r.id == id;
+    return reversal.id == id;
 }
 
 // The newest first. `print` returns null for an object that the call's other parameters leave out.
 template <typename Objects, typename Print>
 json stripe_list_page_json(
-    const Objects& all, const std::string& account, stripe_parameters& p, const Print& print)
+    const Objects& all, const std::string& account, stripe_parameters& input, const Print& print)
 {
-    const auto limit =
-        static_cast<std::size_t>(p.has("limit") ? std::max<std::int64_t>(1, p.number("limit", 100)) : 10);
-    const auto since = p.has("created[gte]") ? p.time("created[gte]") : base::time_point{};
-    const auto cursor = p.text("starting_after");
-    p.reject_unknown();
+    const auto limit = static_cast<std::size_t>(
+        input.has("limit") ? std::max<std::int64_t>(1, input.number("limit", 100)) : 10);
+    const auto since = input.has("created[gte]") ? input.time("created[gte]") : base::time_point{};
+    const auto cursor = input.text("starting_after");
+    input.reject_unknown();
     auto at = all.rbegin();
     if (!cursor.empty()) {
         at = std::find_if(at, all.rend(), [&](const auto& one) { return has_id(one, cursor); });
@@ -241,63 +246,70 @@ json stripe_list_page_json(
     return out;
 }
 
-json handle_stripe_get(world& w, const std::string& account, const http::request& r)
+json handle_stripe_get(world& state, const std::string& account, const http::request& request)
 {
-    stripe_parameters p(r.query);
-    const auto item = r.path_parameters.find("item");
-    const bool are_sessions = r.path.starts_with("/stripe/v1/checkout/");
-    const bool are_intents = r.path.starts_with("/stripe/v1/payment_intents");
-    if (item != r.path_parameters.end()) {
-        const auto expand = p.text("expand[0]") + p.text("expand[]");
-        p.reject_unknown();
+    stripe_parameters input(request.query);
+    const auto item = request.path_parameters.find("item");
+    const bool are_sessions = request.path.starts_with("/stripe/v1/checkout/");
+    const bool are_intents = request.path.starts_with("/stripe/v1/payment_intents");
+    if (item != request.path_parameters.end()) {
+        const auto expand = input.text("expand[0]") + input.text("expand[]");
+        input.reject_unknown();
         if (are_sessions)
-            return json_of(require_session(w, account, item->second, "cs_"), expand);
+            return json_of(require_session(state, account, item->second, "cs_"), expand);
         if (are_intents)
-            return payment_intent_json(require_session(w, account, item->second, "pi_"), expand);
-        if (r.path.starts_with("/stripe/v1/payment_methods/"))
-            return saved_card_json(w, account, item->second);
-        const auto* const one = w.stripe.find_refund(item->second);
+            return payment_intent_json(require_session(state, account, item->second, "pi_"), expand);
+        if (request.path.starts_with("/stripe/v1/payment_methods/"))
+            return saved_card_json(state, account, item->second);
+        const auto* const one = state.stripe.find_refund(item->second);
         if (one == nullptr || one->account != account)
             throw stripe::api_error(404, "resource_missing", "No such refund: '" + item->second + "'");
-        return json_of(*one, *w.stripe.find_session(one->session));
+        return json_of(*one, *state.stripe.find_session(one->session));
     }
     if (are_sessions) {
-        const auto status = p.text("status");
-        return stripe_list_page_json(w.stripe.sessions(), account, p, [&](const stripe::session& s) {
-            return !s.is_off_session && (status.empty() || base::name_of(s.status) == status) ? json_of(s)
-                                                                                              : json();
-        });
+        const auto status = input.text("status");
+        return stripe_list_page_json(
+            state.stripe.sessions(), account, input, [&](const stripe::session& session) {
+                return !session.is_off_session && (status.empty() || base::name_of(session.status) == status)
+                           ? json_of(session)
+                           : json();
+            });
     }
     if (are_intents) {
-        const auto customer = p.text("customer");
-        return stripe_list_page_json(w.stripe.sessions(), account, p, [&](const stripe::session& s) {
-            return !s.intent.empty() && (customer.empty() || s.customer == customer) ? payment_intent_json(s)
-                                                                                     : json();
-        });
+        const auto customer = input.text("customer");
+        return stripe_list_page_json(
+            state.stripe.sessions(), account, input, [&](const stripe::session& session) {
+                return !session.intent.empty() && (customer.empty() || session.customer == customer)
+                           ? payment_intent_json(session)
+                           : json();
+            });
     }
-    const auto* const only =
-        p.has("payment_intent") ? &require_session(w, account, p.text("payment_intent"), "pi_") : nullptr;
-    return stripe_list_page_json(r.path.ends_with("/refunds") ? w.stripe.refunds() : w.stripe.disputes(),
-        account, p, [&](const stripe::reversal& one) {
+    const auto* const only = input.has("payment_intent")
+                                 ? &require_session(state, account, input.text("payment_intent"), "pi_")
+                                 : nullptr;
+    return stripe_list_page_json(
+        request.path.ends_with("/refunds") ? state.stripe.refunds() : state.stripe.disputes(), account, input,
+        [&](const stripe::reversal& one) {
             return only == nullptr || only->id == one.session
-                       ? json_of(one, *w.stripe.find_session(one.session))
+                       ? json_of(one, *state.stripe.find_session(one.session))
                        : json();
         });
 }
 
 } // namespace
 
-http::response handle_stripe_request(world& w, const http::request& r)
+http::response handle_stripe_request(world& state, const http::request& request)
 try {
-    const auto header = r.headers.get("Authorization").value_or("");
+    const auto header = request.headers.get("Authorization").value_or("");
     const auto found = std::ranges::find_if(
-        w.stripe.accounts, [&](const auto& one) { return header == "Bearer " + one.second.secret_key; });
-    if (found == w.stripe.accounts.end())
+        state.stripe.accounts, [&](const auto& one) { return header == "Bearer " + one.second.secret_key; });
+    if (found == state.stripe.accounts.end())
         throw stripe::api_error(401, "", "Invalid API Key provided.");
     const auto& account = found->first; // its first key, which stays its name when the key is rotated
-    w.stripe.expire_session();
-    return r.method == "POST" ? post_idempotently(w, account, r)
-                              : stripe_response(200, format_stripe_json(handle_stripe_get(w, account, r)));
+    state.stripe.expire_session();
+    return request.method == "POST"
+               ? post_idempotently(state, account, request)
+               : stripe_response(200, format_stripe_json(handle_stripe_get(state, account, request)));
 }
 catch (const stripe::api_error& why) {
     json out;

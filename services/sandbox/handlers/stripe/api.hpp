@@ -6,6 +6,6 @@
 
 namespace coursegate::sandbox {
 
-http::response handle_stripe_request(world& w, const http::request& r);
+http::response handle_stripe_request(world& state, const http::request& request);
 
 } // namespace coursegate::sandbox

@@ -13,11 +13,11 @@
 
 namespace coursegate::sandbox {
 
-// Lives on one executor; the arguments must outlive it. Sets the callbacks of `w.messenger` and `webhooks`.
+// Lives on one executor; the arguments must outlive it. Sets the callbacks of `state.messenger` and `webhooks`.
 class telegram_api
 {
 public:
-    telegram_api(world& w, wait_registry& waiting, telegram_webhooks& webhooks);
+    telegram_api(world& state, wait_registry& waiting, telegram_webhooks& webhooks);
     ~telegram_api();
 
     // Appends a line for each request: {"method", "user_agent", "json": the body as text}, or with "form" in
@@ -25,12 +25,12 @@ public:
     void log_requests_to(const std::string& path);
 
     // Does this path belong to a bot? "/bot123:secret/getMe", "/file/bot…"
-    static bool is_bot_api_path(const http::request& r);
+    static bool is_bot_api_path(const http::request& request);
 
-    async::task<http::response> handle_method_call(const http::request& r, response_info& info);
+    async::task<http::response> handle_method_call(const http::request& request, response_info& info);
 
     // GET /file/bot<token>/<path>, as getFile names it.
-    http::response serve_file_download(const http::request& r, response_info& info) const;
+    http::response serve_file_download(const http::request& request, response_info& info) const;
 
 private:
     struct impl;

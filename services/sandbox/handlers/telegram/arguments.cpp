@@ -39,20 +39,20 @@ std::string header_parameter(std::string_view header, std::string_view name)
 
 } // namespace
 
-telegram_arguments telegram_arguments::from_request(const http::request& r)
+telegram_arguments telegram_arguments::from_request(const http::request& request)
 {
     telegram_arguments out;
-    out.server_url_ = absolute_url(r, "");
-    for (const auto& [name, value] : r.query.all())
+    out.server_url_ = absolute_url(request, "");
+    for (const auto& [name, value] : request.query.all())
         out.add(name, value);
-    const auto type = r.headers.get("Content-Type").value_or("");
+    const auto type = request.headers.get("Content-Type").value_or("");
     const auto plain = base::to_lower(base::trimmed(std::string_view(type).substr(0, type.find(';'))));
     if (plain == "application/json")
-        out.add_json(r.body);
+        out.add_json(request.body);
     else if (plain == "multipart/form-data")
-        out.add_multipart(type, r.body);
+        out.add_multipart(type, request.body);
     else if (plain == "application/x-www-form-urlencoded") {
-        const auto form = http::query::parse(r.body);
+        const auto form = http::query::parse(request.body);
         for (const auto& [name, value] : form.all())
             out.add(name, value);
     }

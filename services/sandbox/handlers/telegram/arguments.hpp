@@ -17,7 +17,7 @@ class telegram_arguments
 {
 public:
     // Throws telegram::api_error for invalid JSON or invalid UTF-8.
-    static telegram_arguments from_request(const http::request& r);
+    static telegram_arguments from_request(const http::request& request);
     static telegram_arguments from_json_body(const std::string& body);
 
     struct upload

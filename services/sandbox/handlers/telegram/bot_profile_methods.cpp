@@ -22,128 +22,132 @@ using access = telegram::messenger::access;
 
 constexpr std::chrono::minutes ten_minutes{10};
 
-json get_me(world& w, bot& b, const arguments&)
+json get_me(world& state, bot& caller, const arguments&)
 {
-    auto out = telegram_json(w.messenger).user_json(b.id);
+    auto out = telegram_json(state.messenger).user_json(caller.id);
     out["can_join_groups"] = true;
-    out["can_read_all_group_messages"] = b.reads_groups;
+    out["can_read_all_group_messages"] = caller.reads_groups;
     for (const auto* never : {"supports_inline_queries", "can_connect_to_business", "has_main_web_app"})
         out[never] = false;
     return out;
 }
 
-json confirm_profile_change(world& w, bot& b)
+json confirm_profile_change(world& state, bot& caller)
 {
-    w.messenger.profile_changed(b);
+    state.messenger.profile_changed(caller);
     return true;
 }
 
-json set_commands(world& w, bot& b, const arguments& a)
+json set_commands(world& state, bot& caller, const arguments& input)
 {
-    auto commands = read_commands(a.text("commands"));
-    const auto scope = read_command_scope(a.text("scope"));
-    b.commands[{scope, a.text("language_code")}] = std::move(commands);
-    return confirm_profile_change(w, b);
+    auto commands = read_commands(input.text("commands"));
+    const auto scope = read_command_scope(input.text("scope"));
+    caller.commands[{scope, input.text("language_code")}] = std::move(commands);
+    return confirm_profile_change(state, caller);
 }
 
-json get_commands(world&, bot& b, const arguments& a)
+json get_commands(world&, bot& caller, const arguments& input)
 {
     auto out = json::array();
-    const auto known = b.commands.find({read_command_scope(a.text("scope")), a.text("language_code")});
-    if (known != b.commands.end())
+    const auto known =
+        caller.commands.find({read_command_scope(input.text("scope")), input.text("language_code")});
+    if (known != caller.commands.end())
         for (const auto& c : known->second)
             out.push_back({{"command", c.name}, {"description", c.description}});
     return out;
 }
 
-json delete_commands(world& w, bot& b, const arguments& a)
+json delete_commands(world& state, bot& caller, const arguments& input)
 {
-    b.commands.erase({read_command_scope(a.text("scope")), a.text("language_code")});
-    return confirm_profile_change(w, b);
+    caller.commands.erase({read_command_scope(input.text("scope")), input.text("language_code")});
+    return confirm_profile_change(state, caller);
 }
 
 // Name and descriptions: each is one field with its own length limit.
 template <int max_length>
-json set_profile_text(world& w, bot& b, const arguments& a, const std::string& field)
+json set_profile_text(world& state, bot& caller, const arguments& input, const std::string& field)
 {
-    const auto value = a.text(field);
+    const auto value = input.text(field);
     if (telegram::measure_text(value)->code_points > max_length)
         throw bad_request(field + " is too long");
-    b.about[{field, a.text("language_code")}] = value;
-    return confirm_profile_change(w, b);
+    caller.about[{field, input.text("language_code")}] = value;
+    return confirm_profile_change(state, caller);
 }
 
-json get_profile_text(world& w, bot& b, const arguments& a, const std::string& field)
+json get_profile_text(world& state, bot& caller, const arguments& input, const std::string& field)
 {
-    auto known = b.about.find({field, a.text("language_code")});
-    if (known == b.about.end())
-        known = b.about.find({field, ""});
-    const auto fallback = field == "name" ? w.messenger.find_account(b.id)->first_name : "";
-    return {{field, known == b.about.end() ? fallback : known->second}};
+    auto known = caller.about.find({field, input.text("language_code")});
+    if (known == caller.about.end())
+        known = caller.about.find({field, ""});
+    const auto fallback = field == "name" ? state.messenger.find_account(caller.id)->first_name : "";
+    return {{field, known == caller.about.end() ? fallback : known->second}};
 }
 
-json set_name(world& w, bot& b, const arguments& a)
+json set_name(world& state, bot& caller, const arguments& input)
 {
-    return set_profile_text<64>(w, b, a, "name");
+    return set_profile_text<64>(state, caller, input, "name");
 }
-json get_name(world& w, bot& b, const arguments& a)
+json get_name(world& state, bot& caller, const arguments& input)
 {
-    return get_profile_text(w, b, a, "name");
+    return get_profile_text(state, caller, input, "name");
 }
-json set_description(world& w, bot& b, const arguments& a)
+json set_description(world& state, bot& caller, const arguments& input)
 {
-    return set_profile_text<512>(w, b, a, "description");
+    return set_profile_text<512>(state, caller, input, "description");
 }
-json get_description(world& w, bot& b, const arguments& a)
+json get_description(world& state, bot& caller, const arguments& input)
 {
-    return get_profile_text(w, b, a, "description");
+    return get_profile_text(state, caller, input, "description");
 }
-json set_short_description(world& w, bot& b, const arguments& a)
+json set_short_description(world& state, bot& caller, const arguments& input)
 {
-    return set_profile_text<120>(w, b, a, "short_description");
-}
-
-json get_short_description(world& w, bot& b, const arguments& a)
-{
-    return get_profile_text(w, b, a, "short_description");
+    return set_profile_text<120>(state, caller, input, "short_description");
 }
 
-std::int64_t menu_chat_id(world& w, bot& b, const arguments& a)
+json get_short_description(world& state, bot& caller, const arguments& input)
 {
-    return a.has("chat_id") ? w.messenger.require_chat_access(b, a.text("chat_id"), access::read).id : 0;
+    return get_profile_text(state, caller, input, "short_description");
 }
 
-json set_menu_button(world& w, bot& b, const arguments& a)
+std::int64_t menu_chat_id(world& state, bot& caller, const arguments& input)
 {
-    auto button = read_menu_button(a.text("menu_button"), w.settings.telegram_local);
-    const auto chat = menu_chat_id(w, b, a);
-    b.menu_buttons[chat] = std::move(button);
-    return confirm_profile_change(w, b);
+    return input.has("chat_id")
+               ? state.messenger.require_chat_access(caller, input.text("chat_id"), access::read).id
+               : 0;
 }
 
-json get_menu_button(world& w, bot& b, const arguments& a)
+json set_menu_button(world& state, bot& caller, const arguments& input)
 {
-    auto known = b.menu_buttons.find(menu_chat_id(w, b, a));
-    if (known == b.menu_buttons.end())
-        known = b.menu_buttons.find(0);
+    auto button = read_menu_button(input.text("menu_button"), state.settings.telegram_local);
+    const auto chat = menu_chat_id(state, caller, input);
+    caller.menu_buttons[chat] = std::move(button);
+    return confirm_profile_change(state, caller);
+}
+
+json get_menu_button(world& state, bot& caller, const arguments& input)
+{
+    auto known = caller.menu_buttons.find(menu_chat_id(state, caller, input));
+    if (known == caller.menu_buttons.end())
+        known = caller.menu_buttons.find(0);
     return telegram_json::menu_button_json(
-        known == b.menu_buttons.end() ? telegram::menu_button() : known->second);
+        known == caller.menu_buttons.end() ? telegram::menu_button() : known->second);
 }
 
 // A bot logs out to move to its own server; this server then refuses it for a while.
-json log_out(world& w, bot& b, const arguments&)
+json log_out(world& state, bot& caller, const arguments&)
 {
-    b.updates.clear();
-    b.logged_out_until = w.now() + ten_minutes;
+    caller.updates.clear();
+    caller.logged_out_until = state.now() + ten_minutes;
     return true;
 }
 
-json close_bot_instance(world& w, bot& b, const arguments&)
+json close_bot_instance(world& state, bot& caller, const arguments&)
 {
-    const auto left = std::chrono::ceil<std::chrono::seconds>(*b.awake_since + ten_minutes - w.now());
+    const auto left =
+        std::chrono::ceil<std::chrono::seconds>(*caller.awake_since + ten_minutes - state.now());
     if (left.count() > 0)
         throw telegram::too_many_requests(static_cast<int>(left.count()));
-    b.awake_since.reset();
+    caller.awake_since.reset();
     return true;
 }
 

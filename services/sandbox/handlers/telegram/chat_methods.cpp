@@ -20,44 +20,45 @@ using telegram::bot;
 using arguments = telegram_arguments;
 using access = telegram::messenger::access;
 
-telegram::chat& require_group_chat(world& w, bot& b, const arguments& a)
+telegram::chat& require_group_chat(world& state, bot& caller, const arguments& input)
 {
-    auto& c = w.messenger.require_chat_access(b, a.text("chat_id"), access::write);
-    if (c.kind == telegram::chat_kind::private_chat)
+    auto& chat = state.messenger.require_chat_access(caller, input.text("chat_id"), access::write);
+    if (chat.kind == telegram::chat_kind::private_chat)
         throw bad_request("method is available only in groups and channels");
-    return c;
+    return chat;
 }
 
 // A channel shows its members to administrators only.
-telegram::chat& require_member_list_access(world& w, bot& b, const arguments& a)
+telegram::chat& require_member_list_access(world& state, bot& caller, const arguments& input)
 {
-    auto& c = require_group_chat(w, b, a);
-    if (c.kind == telegram::chat_kind::channel && !w.messenger.member_of(c, b.id).is_administrator())
+    auto& chat = require_group_chat(state, caller, input);
+    if (chat.kind == telegram::chat_kind::channel &&
+        !state.messenger.member_of(chat, caller.id).is_administrator())
         throw bad_request("member list is inaccessible");
-    return c;
+    return chat;
 }
 
-std::int64_t user_argument(world& w, const arguments& a)
+std::int64_t user_argument(world& state, const arguments& input)
 {
-    const auto id = a.integer("user_id", 0, 0, (1LL << 52) - 1);
+    const auto id = input.integer("user_id", 0, 0, (1LL << 52) - 1);
     if (id == 0)
         throw bad_request("invalid user_id specified");
-    if (w.find_telegram_account(id) == nullptr)
+    if (state.find_telegram_account(id) == nullptr)
         throw bad_request("PARTICIPANT_ID_INVALID");
     return id;
 }
 
-base::time_point date_argument(const arguments& a, const std::string& name)
+base::time_point date_argument(const arguments& input, const std::string& name)
 {
-    return base::time_point(std::chrono::seconds(a.integer(name, 0, 0, 0x7FFFFFFF)));
+    return base::time_point(std::chrono::seconds(input.integer(name, 0, 0, 0x7FFFFFFF)));
 }
 
-json get_chat(world& w, bot& b, const arguments& a)
+json get_chat(world& state, bot& caller, const arguments& input)
 {
-    const auto& c = w.messenger.require_chat_access(b, a.text("chat_id"), access::read);
-    auto out = telegram_json(w.messenger).chat_json(c.id);
-    const bool accepts = c.id > 0 && w.messenger.find_account(c.id)->gifts != "declined";
-    out["accepted_gift_types"] = {{"unlimited_gifts", accepts || c.kind == telegram::chat_kind::channel},
+    const auto& chat = state.messenger.require_chat_access(caller, input.text("chat_id"), access::read);
+    auto out = telegram_json(state.messenger).chat_json(chat.id);
+    const bool accepts = chat.id > 0 && state.messenger.find_account(chat.id)->gifts != "declined";
+    out["accepted_gift_types"] = {{"unlimited_gifts", accepts || chat.kind == telegram::chat_kind::channel},
         {"limited_gifts", accepts}, {"unique_gifts", accepts}, {"premium_subscription", accepts},
         {"gifts_from_channels", accepts}};
     out["accent_color_id"] = 0;
@@ -65,83 +66,85 @@ json get_chat(world& w, bot& b, const arguments& a)
     return out;
 }
 
-json get_member(world& w, bot& b, const arguments& a)
+json get_member(world& state, bot& caller, const arguments& input)
 {
-    const auto& c = require_member_list_access(w, b, a);
-    const auto who = user_argument(w, a);
-    return telegram_json(w.messenger).member_json(c.id, who, w.messenger.member_of(c, who));
+    const auto& c = require_member_list_access(state, caller, input);
+    const auto who = user_argument(state, input);
+    return telegram_json(state.messenger).member_json(c.id, who, state.messenger.member_of(c, who));
 }
 
-json get_administrators(world& w, bot& b, const arguments& a)
+json get_administrators(world& state, bot& caller, const arguments& input)
 {
-    const auto& c = require_member_list_access(w, b, a);
+    const auto& chat = require_member_list_access(state, caller, input);
     auto out = json::array();
-    for (const auto& [id, m] : c.members)
-        if (m.is_administrator() && (id == b.id || w.messenger.find_bot(id) == nullptr))
-            out.push_back(telegram_json(w.messenger).member_json(c.id, id, m));
+    for (const auto& [id, m] : chat.members)
+        if (m.is_administrator() && (id == caller.id || state.messenger.find_bot(id) == nullptr))
+            out.push_back(telegram_json(state.messenger).member_json(chat.id, id, m));
     return out;
 }
 
-json count_members(world& w, bot& b, const arguments& a)
+json count_members(world& state, bot& caller, const arguments& input)
 {
-    return std::ranges::count_if(
-        require_group_chat(w, b, a).members, [](const auto& entry) { return entry.second.is_in_chat(); });
+    return std::ranges::count_if(require_group_chat(state, caller, input).members,
+        [](const auto& entry) { return entry.second.is_in_chat(); });
 }
 
-json create_invite_link(world& w, bot& b, const arguments& a)
+json create_invite_link(world& state, bot& caller, const arguments& input)
 {
     telegram::invite_link link;
-    link.url = a.server_url(); // the real link is https://t.me/+…
-    link.creator = b.id;
-    link.name = a.text("name");
-    link.creates_join_request = a.flag("creates_join_request");
-    link.member_limit = a.integer("member_limit", 0, 0, 99'999);
-    if (const auto end = date_argument(a, "expire_date"); end != base::time_point())
+    link.url = input.server_url(); // the real link is https://t.me/+…
+    link.creator = caller.id;
+    link.name = input.text("name");
+    link.creates_join_request = input.flag("creates_join_request");
+    link.member_limit = input.integer("member_limit", 0, 0, 99'999);
+    if (const auto end = date_argument(input, "expire_date"); end != base::time_point())
         link.expires_at = end;
-    return telegram_json(w.messenger)
-        .invite_link_json(w.messenger.add_invite_link(require_group_chat(w, b, a), link), b.id);
+    return telegram_json(state.messenger)
+        .invite_link_json(
+            state.messenger.add_invite_link(require_group_chat(state, caller, input), link), caller.id);
 }
 
-json edit_invite_link(world& w, bot& b, const arguments& a)
+json edit_invite_link(world& state, bot& caller, const arguments& input)
 {
-    auto* const link = require_group_chat(w, b, a).find_link(a.text("invite_link"));
-    if (link == nullptr || link->is_revoked || link->creator != b.id)
+    auto* const link = require_group_chat(state, caller, input).find_link(input.text("invite_link"));
+    if (link == nullptr || link->is_revoked || link->creator != caller.id)
         throw bad_request("INVITE_HASH_EXPIRED");
-    link->creates_join_request = a.flag("creates_join_request");
-    return telegram_json(w.messenger).invite_link_json(*link, b.id);
+    link->creates_join_request = input.flag("creates_join_request");
+    return telegram_json(state.messenger).invite_link_json(*link, caller.id);
 }
 
-json revoke_invite_link(world& w, bot& b, const arguments& a)
+json revoke_invite_link(world& state, bot& caller, const arguments& input)
 {
-    const auto& link = w.messenger.revoke_link(require_group_chat(w, b, a), b.id, a.text("invite_link"));
-    return telegram_json(w.messenger).invite_link_json(link, b.id);
+    const auto& link = state.messenger.revoke_link(
+        require_group_chat(state, caller, input), caller.id, input.text("invite_link"));
+    return telegram_json(state.messenger).invite_link_json(link, caller.id);
 }
 
 template <bool is_approved>
-json answer_join_request(world& w, bot& b, const arguments& a)
+json answer_join_request(world& state, bot& caller, const arguments& input)
 {
-    auto& c = require_group_chat(w, b, a);
-    w.messenger.resolve_join_request(c, b.id, user_argument(w, a), is_approved);
+    auto& c = require_group_chat(state, caller, input);
+    state.messenger.resolve_join_request(c, caller.id, user_argument(state, input), is_approved);
     return true;
 }
 
-json ban_member(world& w, bot& b, const arguments& a)
+json ban_member(world& state, bot& caller, const arguments& input)
 {
-    auto& c = require_group_chat(w, b, a);
-    w.messenger.ban(b, c, user_argument(w, a), date_argument(a, "until_date"));
+    auto& c = require_group_chat(state, caller, input);
+    state.messenger.ban(caller, c, user_argument(state, input), date_argument(input, "until_date"));
     return true;
 }
 
-json unban_member(world& w, bot& b, const arguments& a)
+json unban_member(world& state, bot& caller, const arguments& input)
 {
-    auto& c = require_group_chat(w, b, a);
-    w.messenger.unban(b, c, user_argument(w, a), a.flag("only_if_banned"));
+    auto& c = require_group_chat(state, caller, input);
+    state.messenger.unban(caller, c, user_argument(state, input), input.flag("only_if_banned"));
     return true;
 }
 
-json leave_chat(world& w, bot& b, const arguments& a)
+json leave_chat(world& state, bot& caller, const arguments& input)
 {
-    w.messenger.set_member(require_group_chat(w, b, a), b.id, {}, b.id);
+    state.messenger.set_member(require_group_chat(state, caller, input), caller.id, {}, caller.id);
     return true;
 }
 

@@ -13,30 +13,30 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-json available_gifts(world& w, telegram::bot& b, const telegram_arguments&)
+json available_gifts(world& state, telegram::bot& caller, const telegram_arguments&)
 {
-    const telegram_json renderer(w.messenger);
+    const telegram_json renderer(state.messenger);
     auto out = json::array();
-    for (const auto& g : w.messenger.gifts)
-        if (g.is_listed_for(b.id))
-            out.push_back(renderer.gift_json(g, b.id));
+    for (const auto& g : state.messenger.gifts)
+        if (g.is_listed_for(caller.id))
+            out.push_back(renderer.gift_json(g, caller.id));
     return {{"gifts", out}};
 }
 
-json send_gift(world& w, telegram::bot& b, const telegram_arguments& a)
+json send_gift(world& state, telegram::bot& caller, const telegram_arguments& input)
 {
     telegram::bought_gift order;
-    order.receiver = a.integer("user_id", 0, 0, (1LL << 52) - 1);
-    if (const auto name = a.text("chat_id"); !name.empty()) { // it wins over user_id
-        const auto* const channel = w.messenger.find_group(name);
+    order.receiver = input.integer("user_id", 0, 0, (1LL << 52) - 1);
+    if (const auto name = input.text("chat_id"); !name.empty()) { // it wins over user_id
+        const auto* const channel = state.messenger.find_group(name);
         if (channel == nullptr || channel->kind != telegram::chat_kind::channel)
             throw telegram::bad_request("chat not found");
         order.receiver = channel->id;
     }
-    order.pays_for_upgrade = a.flag("pay_for_upgrade");
+    order.pays_for_upgrade = input.flag("pay_for_upgrade");
     order.text =
-        read_formatted_text(a, "text", "text_entities", w.settings.telegram_local, "text_parse_mode");
-    w.messenger.send_gift(b, a.text("gift_id"), std::move(order));
+        read_formatted_text(input, "text", "text_entities", state.settings.telegram_local, "text_parse_mode");
+    state.messenger.send_gift(caller, input.text("gift_id"), std::move(order));
     return true;
 }
 

@@ -50,10 +50,10 @@ nlohmann::json parse_json_argument(const std::string& text, const char* what)
     return require_valid_json(nlohmann::json::parse(text, nullptr, false), what);
 }
 
-const nlohmann::json& required_field(const nlohmann::json& o, const char* name)
+const nlohmann::json& required_field(const nlohmann::json& object, const char* name)
 {
-    const auto at = o.find(name);
-    if (at == o.end())
+    const auto at = object.find(name);
+    if (at == object.end())
         throw field_error{std::string("Can't find field \"") + name + '"'};
     return *at;
 }
@@ -67,101 +67,101 @@ std::string text_of(const nlohmann::json& value, const char* name)
     return value.get<std::string>();
 }
 
-std::string required_text(const nlohmann::json& o, const char* name)
+std::string required_text(const nlohmann::json& object, const char* name)
 {
-    return text_of(required_field(o, name), name);
+    return text_of(required_field(object, name), name);
 }
 
-std::string optional_text(const nlohmann::json& o, const char* name)
+std::string optional_text(const nlohmann::json& object, const char* name)
 {
-    const auto at = o.find(name);
-    return at == o.end() || at->is_null() ? std::string() : text_of(*at, name);
+    const auto at = object.find(name);
+    return at == object.end() || at->is_null() ? std::string() : text_of(*at, name);
 }
 
-const nlohmann::json& required_object(const nlohmann::json& o, const char* name)
+const nlohmann::json& required_object(const nlohmann::json& object, const char* name)
 {
-    const auto& out = required_field(o, name);
+    const auto& out = required_field(object, name);
     if (!out.is_object())
         throw field_error{std::string("Field \"") + name + "\" must be of type Object"};
     return out;
 }
 
-bool optional_flag(const nlohmann::json& o, const char* name)
+bool optional_flag(const nlohmann::json& object, const char* name)
 {
-    const auto at = o.find(name);
-    if (at == o.end() || at->is_null())
+    const auto at = object.find(name);
+    if (at == object.end() || at->is_null())
         return false;
     if (!at->is_boolean())
         throw field_error{std::string("Field \"") + name + "\" must be of type Boolean"};
     return at->get<bool>();
 }
 
-int required_number(const nlohmann::json& o, const char* name)
+int required_number(const nlohmann::json& object, const char* name)
 {
-    const auto& value = required_field(o, name);
+    const auto& value = required_field(object, name);
     if (!value.is_number_integer())
         throw field_error{std::string("Field \"") + name + "\" must be of type Number"};
     return static_cast<int>(
         std::clamp<std::int64_t>(value.get<std::int64_t>(), -1'000'000'000, 1'000'000'000));
 }
 
-telegram::inline_button read_inline_button(const nlohmann::json& o)
+telegram::inline_button read_inline_button(const nlohmann::json& object)
 {
-    if (!o.is_object())
+    if (!object.is_object())
         throw field_error{"InlineKeyboardButton must be an Object"};
     telegram::inline_button out;
-    out.text = required_text(o, "text");
-    out.style = optional_text(o, "style");
+    out.text = required_text(object, "text");
+    out.style = optional_text(object, "style");
     for (const auto* name : {"url", "callback_data"}) {
         out.action = name;
-        out.value = optional_text(o, name);
+        out.value = optional_text(object, name);
         if (!out.value.empty())
             return out;
     }
-    if (optional_flag(o, "pay")) {
+    if (optional_flag(object, "pay")) {
         out.action = "pay";
         return out;
     }
-    if (o.contains("callback_game"))
+    if (object.contains("callback_game"))
         throw telegram::bad_request("BUTTON_TYPE_INVALID"); // there is no game
     for (const auto* name :
         {"switch_inline_query", "switch_inline_query_chosen_chat", "switch_inline_query_current_chat"})
-        if (o.contains(name))
+        if (object.contains(name))
             throw unsupported_error(std::string("buttons with ") + name);
     for (const auto* name : {"login_url", "web_app", "copy_text"}) {
-        if (!o.contains(name))
+        if (!object.contains(name))
             continue;
         out.action = name;
-        out.value = required_text(required_object(o, name), out.action == "copy_text" ? "text" : "url");
+        out.value = required_text(required_object(object, name), out.action == "copy_text" ? "text" : "url");
         return out;
     }
     throw field_error{"Text buttons are unallowed in the inline keyboard"};
 }
 
-telegram::key read_keyboard_button(const nlohmann::json& o)
+telegram::key read_keyboard_button(const nlohmann::json& object)
 {
     telegram::key out;
-    if (o.is_string()) {
-        out.text = o.get<std::string>();
+    if (object.is_string()) {
+        out.text = object.get<std::string>();
         return out;
     }
-    if (!o.is_object())
+    if (!object.is_object())
         throw field_error{"KeyboardButton must be a String or an Object"};
-    out.text = required_text(o, "text");
-    out.requests_contact = optional_flag(o, "request_contact");
+    out.text = required_text(object, "text");
+    out.requests_contact = optional_flag(object, "request_contact");
     for (const auto* name : {"request_location", "request_poll", "request_users", "request_chat", "web_app"})
-        if (o.contains(name) && o[name] != false)
+        if (object.contains(name) && object[name] != false)
             throw unsupported_error(std::string("keyboard buttons with ") + name);
     return out;
 }
 
 // Reads rows of buttons. `what` names the kind of button in error messages.
 template <class Read>
-auto read_button_rows(const nlohmann::json& o, const char* name, const std::string& what, Read read)
+auto read_button_rows(const nlohmann::json& object, const char* name, const std::string& what, Read read)
 {
     std::vector<std::vector<std::invoke_result_t<Read&, const nlohmann::json&>>> out;
-    const auto rows = o.find(name);
-    if (rows == o.end() || rows->is_null())
+    const auto rows = object.find(name);
+    if (rows == object.end() || rows->is_null())
         return out;
     if (!rows->is_array())
         throw field_error{std::string("Field \"") + name + "\" must be of type Array"};
@@ -181,27 +181,27 @@ auto read_button_rows(const nlohmann::json& o, const char* name, const std::stri
     return out;
 }
 
-telegram::entity read_entity(const nlohmann::json& o, bool allow_local)
+telegram::entity read_entity(const nlohmann::json& object, bool allow_local)
 {
-    if (!o.is_object())
+    if (!object.is_object())
         throw field_error{"expected an Object"};
     telegram::entity out;
-    out.offset = required_number(o, "offset");
-    out.length = required_number(o, "length");
-    out.type = required_text(o, "type");
+    out.offset = required_number(object, "offset");
+    out.length = required_number(object, "length");
+    out.type = required_text(object, "type");
     if (out.type == "text_link") {
-        out.about = required_text(o, "url");
+        out.about = required_text(object, "url");
         telegram::validate_link("entity URL", out.about, allow_local);
     }
     else if (out.type == "pre")
-        out.about = optional_text(o, "language");
+        out.about = optional_text(object, "language");
     else if (out.type == "custom_emoji")
-        out.about = required_text(o, "custom_emoji_id");
+        out.about = required_text(object, "custom_emoji_id");
     else if (out.type == "text_mention")
-        out.about = required_text(required_object(o, "user"), "id");
+        out.about = required_text(required_object(object, "user"), "id");
     else if (out.type == "date_time") {
-        out.about = required_text(o, "unix_time");
-        out.format = optional_text(o, "date_time_format");
+        out.about = required_text(object, "unix_time");
+        out.format = optional_text(object, "date_time_format");
     }
     else {
         static constexpr std::array plain{"bold", "italic", "underline", "strikethrough", "spoiler", "code",
@@ -218,24 +218,24 @@ telegram::entity read_entity(const nlohmann::json& o, bool allow_local)
 
 } // namespace
 
-telegram::markup read_markup(const telegram_arguments& a)
+telegram::markup read_markup(const telegram_arguments& input)
 try {
     telegram::markup out;
-    const auto o = require_valid_json(a.object("reply_markup"), "reply keyboard markup");
-    if (o.is_null())
+    const auto object = require_valid_json(input.object("reply_markup"), "reply keyboard markup");
+    if (object.is_null())
         return out;
-    if (!o.is_object())
+    if (!object.is_object())
         throw field_error{"Object expected as reply markup"};
     telegram::reply_keyboard keyboard;
-    keyboard.rows = read_button_rows(o, "keyboard", "keyboard button", read_keyboard_button);
-    out.buttons = read_button_rows(o, "inline_keyboard", "inline keyboard button", read_inline_button);
-    out.removes_keyboard = optional_flag(o, "remove_keyboard");
-    keyboard.resize = optional_flag(o, "resize_keyboard");
-    keyboard.one_time = optional_flag(o, "one_time_keyboard");
-    keyboard.persistent = optional_flag(o, "is_persistent");
-    keyboard.placeholder = optional_text(o, "input_field_placeholder");
+    keyboard.rows = read_button_rows(object, "keyboard", "keyboard button", read_keyboard_button);
+    out.buttons = read_button_rows(object, "inline_keyboard", "inline keyboard button", read_inline_button);
+    out.removes_keyboard = optional_flag(object, "remove_keyboard");
+    keyboard.resize = optional_flag(object, "resize_keyboard");
+    keyboard.one_time = optional_flag(object, "one_time_keyboard");
+    keyboard.persistent = optional_flag(object, "is_persistent");
+    keyboard.placeholder = optional_text(object, "input_field_placeholder");
     for (const auto* name : {"selective", "force_reply"})
-        static_cast<void>(optional_flag(o, name)); // only validated; the sandbox does not show them
+        static_cast<void>(optional_flag(object, name)); // only validated; the sandbox does not show them
     if (!keyboard.rows.empty()) {
         out.keyboard = std::move(keyboard);
         out.buttons.clear();
@@ -246,22 +246,22 @@ catch (const field_error& f) {
     throw bad_input_error(f.why);
 }
 
-telegram::text read_formatted_text(const telegram_arguments& a, const std::string& name,
+telegram::text read_formatted_text(const telegram_arguments& input, const std::string& name,
     const std::string& entities, bool allow_local, const std::string& mode_field)
 {
     telegram::text out;
-    out.plain = a.text(name);
+    out.plain = input.text(name);
     if (out.plain.size() > max_input_bytes)
         throw telegram::bad_request("text is too long");
-    const auto mode = base::to_lower(a.text(mode_field));
+    const auto mode = base::to_lower(input.text(mode_field));
     if (!out.plain.empty() && mode == "html")
         return telegram::parse_html(out.plain);
     if (!out.plain.empty() && mode.starts_with("markdown"))
-        throw unsupported_error("parse_mode " + a.text(mode_field));
+        throw unsupported_error("parse_mode " + input.text(mode_field));
     if (!out.plain.empty() && !mode.empty() && mode != "none")
         throw telegram::bad_request("unsupported parse_mode");
 
-    const auto list = a.object(entities);
+    const auto list = input.object(entities);
     if (list.is_array())
         for (const auto& item : list) {
             try {
@@ -288,21 +288,21 @@ std::vector<telegram::command> read_commands(const std::string& text)
         try {
             if (!item.is_object())
                 throw field_error{"expected an Object"};
-            telegram::command c;
-            c.name = required_text(item, "command");
-            c.description = required_text(item, "description");
-            if (c.name.starts_with('/'))
-                c.name.erase(0, 1);
-            const bool is_name =
-                !c.name.empty() && c.name.size() <= 32 && std::ranges::all_of(c.name, [](unsigned char ch) {
-                    return std::islower(ch) != 0 || std::isdigit(ch) != 0 || ch == '_';
-                });
+            telegram::command command;
+            command.name = required_text(item, "command");
+            command.description = required_text(item, "description");
+            if (command.name.starts_with('/'))
+                command.name.erase(0, 1);
+            const bool is_name = !command.name.empty() && command.name.size() <= 32 &&
+                                 std::ranges::all_of(command.name, [](unsigned char ch) {
+                                     return std::islower(ch) != 0 || std::isdigit(ch) != 0 || ch == '_';
+                                 });
             if (!is_name)
                 throw telegram::bad_request("BOT_COMMAND_INVALID");
-            const auto length = telegram::measure_text(c.description)->code_points;
+            const auto length = telegram::measure_text(command.description)->code_points;
             if (length < 1 || length > 256)
                 throw telegram::bad_request("BOT_COMMAND_DESCRIPTION_INVALID");
-            out.push_back(std::move(c));
+            out.push_back(std::move(command));
         }
         catch (const field_error& f) {
             throw telegram::bad_request("can't parse BotCommand: " + f.why);
@@ -317,18 +317,18 @@ std::string read_command_scope(const std::string& text)
 try {
     if (text.empty())
         return "default";
-    const auto o = parse_json_argument(text, "BotCommandScope");
-    if (!o.is_object())
+    const auto object = parse_json_argument(text, "BotCommandScope");
+    if (!object.is_object())
         throw field_error{"BotCommandScope must be an Object"};
-    auto type = required_text(o, "type");
+    auto type = required_text(object, "type");
     static constexpr std::array everywhere{
         "default", "all_private_chats", "all_group_chats", "all_chat_administrators"};
     if (std::ranges::find(everywhere, type) != everywhere.end())
         return type;
     if (type != "chat" && type != "chat_administrators" && type != "chat_member")
         throw field_error{"Unsupported type specified"};
-    const auto chat = required_text(o, "chat_id");
-    return type + ' ' + chat + (type == "chat_member" ? ' ' + required_text(o, "user_id") : "");
+    const auto chat = required_text(object, "chat_id");
+    return type + ' ' + chat + (type == "chat_member" ? ' ' + required_text(object, "user_id") : "");
 }
 catch (const field_error& f) {
     throw telegram::bad_request("can't parse BotCommandScope: " + f.why);
@@ -339,13 +339,13 @@ try {
     telegram::menu_button out;
     if (text.empty())
         return out;
-    const auto o = parse_json_argument(text, "menu button");
-    if (!o.is_object())
+    const auto object = parse_json_argument(text, "menu button");
+    if (!object.is_object())
         throw field_error{"MenuButton must be an Object"};
-    out.type = required_text(o, "type");
+    out.type = required_text(object, "type");
     if (out.type == "web_app") {
-        out.text = required_text(o, "text");
-        out.url = required_text(required_object(o, "web_app"), "url");
+        out.text = required_text(object, "text");
+        out.url = required_text(required_object(object, "web_app"), "url");
         telegram::validate_web_app_url("menu button Web App URL", out.url, allow_local);
     }
     else if (out.type != "default" && out.type != "commands")
@@ -368,36 +368,36 @@ std::optional<std::vector<std::string>> read_update_types(const std::string& tex
     return out;
 }
 
-telegram::link_preview read_link_preview(const telegram_arguments& a)
+telegram::link_preview read_link_preview(const telegram_arguments& input)
 try {
-    if (!a.has("link_preview_options"))
+    if (!input.has("link_preview_options"))
         return {};
-    const auto o = a.object("link_preview_options");
-    if (!o.is_object())
+    const auto object = input.object("link_preview_options");
+    if (!object.is_object())
         throw field_error{"Object expected as link preview options"};
-    if (optional_flag(o, "is_disabled") || !o.contains("url"))
+    if (optional_flag(object, "is_disabled") || !object.contains("url"))
         return {};
-    return {
-        required_text(o, "url"), optional_flag(o, "prefer_large_media"), optional_flag(o, "show_above_text")};
+    return {required_text(object, "url"), optional_flag(object, "prefer_large_media"),
+        optional_flag(object, "show_above_text")};
 }
 catch (const field_error& f) {
     throw bad_input_error(f.why);
 }
 
-reply_target read_reply_target(const telegram_arguments& a)
+reply_target read_reply_target(const telegram_arguments& input)
 try {
     reply_target out;
     constexpr std::int64_t max_value = 0x7FFFFFFF;
-    if (!a.has("reply_parameters")) { // the older form of the arguments
-        out.message = static_cast<std::int32_t>(a.integer("reply_to_message_id", 0, 0, max_value));
-        out.may_be_gone = a.flag("allow_sending_without_reply");
+    if (!input.has("reply_parameters")) { // the older form of the arguments
+        out.message = static_cast<std::int32_t>(input.integer("reply_to_message_id", 0, 0, max_value));
+        out.may_be_gone = input.flag("allow_sending_without_reply");
         return out;
     }
-    const auto o = parse_json_argument(a.text("reply_parameters"), "reply parameters");
-    if (!o.is_object())
+    const auto object = parse_json_argument(input.text("reply_parameters"), "reply parameters");
+    if (!object.is_object())
         throw field_error{"Object expected as reply parameters"};
-    out.message = required_number(o, "message_id");
-    out.may_be_gone = optional_flag(o, "allow_sending_without_reply");
+    out.message = required_number(object, "message_id");
+    out.may_be_gone = optional_flag(object, "allow_sending_without_reply");
     return out;
 }
 catch (const field_error& f) {

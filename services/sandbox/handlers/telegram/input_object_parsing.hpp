@@ -11,10 +11,10 @@
 
 namespace coursegate::sandbox {
 
-telegram::markup read_markup(const telegram_arguments& a);
-telegram::link_preview read_link_preview(const telegram_arguments& a);
+telegram::markup read_markup(const telegram_arguments& input);
+telegram::link_preview read_link_preview(const telegram_arguments& input);
 // Reads the field `name`, formatted by the mode in `mode_field` or by the entities in the field `entities`.
-telegram::text read_formatted_text(const telegram_arguments& a, const std::string& name,
+telegram::text read_formatted_text(const telegram_arguments& input, const std::string& name,
     const std::string& entities, bool allow_local, const std::string& mode_field = "parse_mode");
 std::vector<telegram::command> read_commands(const std::string& json);
 std::string read_command_scope(const std::string& json); // "all_private_chats", "chat 6900001001" …
@@ -26,6 +26,6 @@ struct reply_target
     std::int32_t message = 0; // 0: no reply
     bool may_be_gone = false;
 };
-reply_target read_reply_target(const telegram_arguments& a);
+reply_target read_reply_target(const telegram_arguments& input);
 
 } // namespace coursegate::sandbox

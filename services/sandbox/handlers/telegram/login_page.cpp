@@ -22,26 +22,26 @@ document.currentScript.after(link);
 )";
 
 // Each link is signed for its person, and following it counts as consent.
-http::response account_chooser_page(world& w, const http::request& r)
+http::response account_chooser_page(world& state, const http::request& request)
 {
     const telegram::bot* to = nullptr;
-    for (const auto& [id, b] : w.messenger.bots())
-        if (std::to_string(id) == r.query.get("bot_id") ||
-            w.messenger.find_account(id)->username == r.query.get("bot"))
-            to = &b;
-    const auto back = r.query.get("return_to").value_or("");
+    for (const auto& [id, bot] : state.messenger.bots())
+        if (std::to_string(id) == request.query.get("bot_id") ||
+            state.messenger.find_account(id)->username == request.query.get("bot"))
+            to = &bot;
+    const auto back = request.query.get("return_to").value_or("");
     if (to == nullptr || !back.starts_with("http"))
         return http::response::error(400, "bad_request", "bot and return_to are required");
     std::string people;
     std::size_t count = 0;
-    for (const auto& c : w.classrooms())
-        for (const auto& e : c->grades.enrollments()) {
+    for (const auto& c : state.classrooms())
+        for (const auto& student : c->grades.enrollments()) {
             if (++count > max_login_choices)
                 break;
-            const auto& who = *w.find_telegram_account(e.person->id + world::telegram_offset);
+            const auto& who = *state.find_telegram_account(student.person->id + world::telegram_offset);
             people += "<li><a href=\"" +
-                      html_escaped(back + "#tgAuthResult=" + signed_auth_result(who, *to, w.now())) + "\">" +
-                      html_escaped(who.first_name + " " + who.last_name) + "</a></li>";
+                      html_escaped(back + "#tgAuthResult=" + signed_auth_result(who, *to, state.now())) +
+                      "\">" + html_escaped(who.first_name + " " + who.last_name) + "</a></li>";
         }
     return render_in_layout("Telegram", "Choose an account",
         "<ul class=\"card plain\">" + people + "</ul><p><a href=\"" + html_escaped(back) +
@@ -50,14 +50,15 @@ http::response account_chooser_page(world& w, const http::request& r)
 
 } // namespace
 
-std::vector<http::route> login_widget_routes(world& w)
+std::vector<http::route> login_widget_routes(world& state)
 {
     return {{"GET", "/js/telegram-widget.js",
                 [](http::request&) -> async::task<http::response> {
                     co_return http::response::text(200, script, "text/javascript; charset=utf-8");
                 }},
-        {"GET", "/auth",
-            [&w](http::request& r) -> async::task<http::response> { co_return account_chooser_page(w, r); }}};
+        {"GET", "/auth", [&state](http::request& request) -> async::task<http::response> {
+             co_return account_chooser_page(state, request);
+         }}};
 }
 
 } // namespace coursegate::sandbox

@@ -9,6 +9,6 @@
 
 namespace coursegate::sandbox {
 
-std::vector<http::route> login_widget_routes(world& w);
+std::vector<http::route> login_widget_routes(world& state);
 
 } // namespace coursegate::sandbox

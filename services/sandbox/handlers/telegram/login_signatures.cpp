@@ -43,70 +43,71 @@ std::string sign_ed25519(std::string_view text)
     return out;
 }
 
-std::string data_check_string(const signed_fields& f)
+std::string data_check_string(const signed_fields& values)
 {
     std::string out;
-    for (const auto& [name, value] : f)
+    for (const auto& [name, value] : values)
         out += (out.empty() ? "" : "\n") + name + "=" + value;
     return out;
 }
 
-std::string as_query(const signed_fields& f)
+std::string as_query(const signed_fields& values)
 {
     std::string out;
-    for (const auto& [name, value] : f)
+    for (const auto& [name, value] : values)
         out += (out.empty() ? "" : "&") + name + "=" + base::percent_encode(value);
     return out;
 }
 
-std::string unix_time_text(base::time_point t)
+std::string unix_time_text(base::time_point time)
 {
-    return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(t.time_since_epoch()).count());
+    return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count());
 }
 
-signed_fields signed_login(const telegram::account& person, const telegram::bot& b, base::time_point now)
+signed_fields signed_login(const telegram::account& person, const telegram::bot& bot, base::time_point now)
 {
-    signed_fields f{{"auth_date", unix_time_text(now)}, {"id", std::to_string(person.id)},
+    signed_fields values{{"auth_date", unix_time_text(now)}, {"id", std::to_string(person.id)},
         {"first_name", person.first_name}};
     if (!person.last_name.empty())
-        f["last_name"] = person.last_name;
+        values["last_name"] = person.last_name;
     if (!person.username.empty())
-        f["username"] = person.username;
-    f["hash"] = base::to_hex(base::hmac_sha256(base::sha256(b.token), data_check_string(f)));
-    return f;
+        values["username"] = person.username;
+    values["hash"] = base::to_hex(base::hmac_sha256(base::sha256(bot.token), data_check_string(values)));
+    return values;
 }
 
 } // namespace
 
-std::string signed_init_data(const telegram::account& person, const telegram::bot& b,
+std::string signed_init_data(const telegram::account& person, const telegram::bot& bot,
     const std::string& start_param, base::time_point now)
 {
     nlohmann::ordered_json user{{"id", person.id}, {"first_name", person.first_name},
         {"last_name", person.last_name}, {"username", person.username}, {"language_code", person.language},
         {"allows_write_to_pm", true}};
-    signed_fields f{{"auth_date", unix_time_text(now)},
+    signed_fields values{{"auth_date", unix_time_text(now)},
         {"query_id", "AAH" + base::to_base64url(base::random_bytes(15))}, {"user", user.dump()}};
     if (!start_param.empty())
-        f["start_param"] = start_param;
-    f["signature"] =
-        base::to_base64url(sign_ed25519(std::to_string(b.id) + ":WebAppData\n" + data_check_string(f)));
-    const auto secret = base::hmac_sha256("WebAppData", b.token);
-    f["hash"] = base::to_hex(base::hmac_sha256(secret, data_check_string(f)));
-    return as_query(f);
+        values["start_param"] = start_param;
+    values["signature"] = base::to_base64url(
+        sign_ed25519(std::to_string(bot.id) + ":WebAppData\n" + data_check_string(values)));
+    const auto secret = base::hmac_sha256("WebAppData", bot.token);
+    values["hash"] = base::to_hex(base::hmac_sha256(secret, data_check_string(values)));
+    return as_query(values);
 }
 
 std::string signed_login_url(
-    const std::string& url, const telegram::account& person, const telegram::bot& b, base::time_point now)
+    const std::string& url, const telegram::account& person, const telegram::bot& bot, base::time_point now)
 {
     const auto fragment = std::min(url.find('#'), url.size());
     const auto address = url.substr(0, fragment);
     return address + (address.find('?') == std::string::npos ? "?" : "&") +
-           as_query(signed_login(person, b, now)) + url.substr(fragment);
+           as_query(signed_login(person, bot, now)) + url.substr(fragment);
 }
 
-std::string signed_auth_result(const telegram::account& person, const telegram::bot& b, base::time_point now)
+std::string signed_auth_result(
+    const telegram::account& person, const telegram::bot& bot, base::time_point now)
 {
-    return base::to_base64url(nlohmann::json(signed_login(person, b, now)).dump(-1, ' ', true));
+    return base::to_base64url(nlohmann::json(signed_login(person, bot, now)).dump(-1, ' ', true));
 }
 
 std::string signature_public_key()

@@ -22,8 +22,8 @@ const bot_methods& chat_methods();
 const bot_methods& star_methods();
 const bot_methods& gift_methods();
 
-// Sends `d` with the call's remaining arguments: the chat, the buttons, and the message that it replies to.
+// Sends `draft` with the call's remaining arguments: the chat, the buttons, and the message that it replies to.
 nlohmann::ordered_json send_draft(
-    world& w, telegram::bot& b, const telegram_arguments& a, telegram::messenger::draft d);
+    world& state, telegram::bot& caller, const telegram_arguments& input, telegram::messenger::draft draft);
 
 } // namespace coursegate::sandbox

@@ -13,21 +13,22 @@ class telegram_json
 public:
     using json = nlohmann::ordered_json;
 
-    explicit telegram_json(telegram::messenger& m) : messenger_(m) {}
+    explicit telegram_json(telegram::messenger& messenger) : messenger_(messenger) {}
 
     json user_json(std::int64_t id) const;
     json chat_json(std::int64_t id) const;
-    json member_json(std::int64_t in_chat, std::int64_t who, const telegram::member& m) const;
+    json member_json(std::int64_t in_chat, std::int64_t who, const telegram::member& member) const;
     json invite_link_json(
-        const telegram::invite_link& l, std::int64_t reader) const; // whole for its creator only
-    json message_json(const telegram::message& m, const telegram::bot& for_bot, bool with_reply = true) const;
-    json update_json(const telegram::update& u, const telegram::bot& for_bot) const;
-    json transaction_json(const telegram::star_transaction& t, const telegram::bot& for_bot) const;
-    json gift_json(const telegram::gift& g, std::int64_t for_bot) const; // makes its sticker's files known
+        const telegram::invite_link& link, std::int64_t reader) const; // whole for its creator only
+    json message_json(
+        const telegram::message& message, const telegram::bot& for_bot, bool with_reply = true) const;
+    json update_json(const telegram::update& update, const telegram::bot& for_bot) const;
+    json transaction_json(const telegram::star_transaction& transaction, const telegram::bot& for_bot) const;
+    json gift_json(const telegram::gift& gift, std::int64_t for_bot) const; // makes its sticker's files known
 
     json entities_json(const std::vector<telegram::entity>& list) const;
     static json inline_keyboard_json(const telegram::inline_keyboard& rows);
-    static json menu_button_json(const telegram::menu_button& b);
+    static json menu_button_json(const telegram::menu_button& button);
 
 private:
     telegram::messenger& messenger_;

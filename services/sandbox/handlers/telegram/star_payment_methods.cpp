@@ -22,9 +22,9 @@ constexpr std::int64_t max_user_id = (1LL << 52) - 1;
 constexpr std::int64_t max_transactions = 1'000'000'000;
 
 // The one price that an invoice in Stars has.
-std::int64_t read_price(const arguments& a)
+std::int64_t read_price(const arguments& input)
 {
-    const auto prices = a.object("prices");
+    const auto prices = input.object("prices");
     if (!prices.is_array() || prices.size() != 1 || !prices[0].is_object())
         throw bad_request("STARS_INVOICE_INVALID");
     const auto amount = prices[0].find("amount");
@@ -33,74 +33,76 @@ std::int64_t read_price(const arguments& a)
     return amount->get<std::int64_t>();
 }
 
-std::shared_ptr<const telegram::invoice> read_invoice(world& w, bot& b, const arguments& a)
+std::shared_ptr<const telegram::invoice> read_invoice(world& state, bot& caller, const arguments& input)
 {
-    if (a.text("currency") != "XTR" || !a.text("provider_token").empty())
+    if (input.text("currency") != "XTR" || !input.text("provider_token").empty())
         throw bad_request("the sandbox supports only payments in Stars");
     telegram::invoice out;
-    out.is_subscription = a.has("subscription_period");
+    out.is_subscription = input.has("subscription_period");
     if (out.is_subscription &&
-        a.integer("subscription_period", 0, 0, max_transactions) != telegram::subscription_period.count())
+        input.integer("subscription_period", 0, 0, max_transactions) != telegram::subscription_period.count())
         throw bad_request("SUBSCRIPTION_PERIOD_INVALID");
-    out.title = a.text("title");
-    out.description = a.text("description");
-    out.payload = a.text("payload");
-    out.stars = read_price(a);
-    return w.messenger.store_invoice(b, std::move(out));
+    out.title = input.text("title");
+    out.description = input.text("description");
+    out.payload = input.text("payload");
+    out.stars = read_price(input);
+    return state.messenger.store_invoice(caller, std::move(out));
 }
 
-json create_invoice_link(world& w, bot& b, const arguments& a)
+json create_invoice_link(world& state, bot& caller, const arguments& input)
 {
-    return a.server_url() + "/$" + read_invoice(w, b, a)->slug; // the real link is https://t.me/$…
+    return input.server_url() + "/$" +
+           read_invoice(state, caller, input)->slug; // the real link is https://t.me/$…
 }
 
-json send_invoice(world& w, bot& b, const arguments& a)
+json send_invoice(world& state, bot& caller, const arguments& input)
 {
-    if (a.has("subscription_period"))
+    if (input.has("subscription_period"))
         throw bad_request("SUBSCRIPTION_EXPORT_MISSING");
-    telegram::messenger::draft d;
-    d.invoice = read_invoice(w, b, a);
-    return send_draft(w, b, a, std::move(d));
+    telegram::messenger::draft draft;
+    draft.invoice = read_invoice(state, caller, input);
+    return send_draft(state, caller, input, std::move(draft));
 }
 
-json answer_checkout(world& w, bot& b, const arguments& a)
+json answer_checkout(world& state, bot& caller, const arguments& input)
 {
-    w.messenger.answer_checkout(b, a.text("pre_checkout_query_id"), a.flag("ok"), a.text("error_message"));
+    state.messenger.answer_checkout(
+        caller, input.text("pre_checkout_query_id"), input.flag("ok"), input.text("error_message"));
     return true;
 }
 
-json refund_star_payment(world& w, bot& b, const arguments& a)
+json refund_star_payment(world& state, bot& caller, const arguments& input)
 {
-    w.messenger.refund_stars(
-        b, a.integer("user_id", 0, 0, max_user_id), a.text("telegram_payment_charge_id"));
+    state.messenger.refund_stars(
+        caller, input.integer("user_id", 0, 0, max_user_id), input.text("telegram_payment_charge_id"));
     return true;
 }
 
-json edit_star_subscription(world& w, bot& b, const arguments& a)
+json edit_star_subscription(world& state, bot& caller, const arguments& input)
 {
-    if (!a.flag("is_canceled"))
+    if (!input.flag("is_canceled"))
         throw bad_request("the sandbox cannot restore a subscription");
-    w.messenger.cancel_subscription(
-        b, a.integer("user_id", 0, 0, max_user_id), a.text("telegram_payment_charge_id"));
+    state.messenger.cancel_subscription(
+        caller, input.integer("user_id", 0, 0, max_user_id), input.text("telegram_payment_charge_id"));
     return true;
 }
 
-json get_star_transactions(world& w, bot& b, const arguments& a)
+json get_star_transactions(world& state, bot& caller, const arguments& input)
 {
-    const auto from =
-        std::min(static_cast<std::size_t>(a.integer("offset", 0, 0, max_transactions)), b.stars.size());
+    const auto from = std::min(
+        static_cast<std::size_t>(input.integer("offset", 0, 0, max_transactions)), caller.stars.size());
     const auto to =
-        std::min(from + static_cast<std::size_t>(a.integer("limit", 100, 1, 100)), b.stars.size());
-    const telegram_json renderer(w.messenger);
+        std::min(from + static_cast<std::size_t>(input.integer("limit", 100, 1, 100)), caller.stars.size());
+    const telegram_json renderer(state.messenger);
     auto out = json::array();
     for (auto i = from; i < to; ++i)
-        out.push_back(renderer.transaction_json(b.stars[i], b));
+        out.push_back(renderer.transaction_json(caller.stars[i], caller));
     return {{"transactions", out}};
 }
 
-json get_star_balance(world&, bot& b, const arguments&)
+json get_star_balance(world&, bot& caller, const arguments&)
 {
-    return {{"amount", b.balance()}};
+    return {{"amount", caller.balance()}};
 }
 
 } // namespace

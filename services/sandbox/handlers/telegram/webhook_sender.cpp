@@ -32,8 +32,8 @@ http::client_settings client_settings()
 
 struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks::impl>
 {
-    impl(async::executor ex, world& the_world, wait_registry& the_waits, telegram_webhooks& o)
-        : w(the_world), waiting(the_waits), owner(o), client(ex, client_settings()), running(ex)
+    impl(async::executor ex, world& simulated, wait_registry& waits, telegram_webhooks& webhooks)
+        : state(simulated), waiting(waits), owner(webhooks), client(ex, client_settings()), running(ex)
     {}
 
     // The deliveries to one webhook, until the webhook changes.
@@ -44,31 +44,31 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         bool is_over = false;
     };
 
-    void restart_delivery_loop(const telegram::bot& b)
+    void restart_delivery_loop(const telegram::bot& bot)
     {
-        if (auto& old = runs[b.id]) {
+        if (auto& old = runs[bot.id]) {
             old->is_over = true;
-            waiting.notify(webhook_wait_key(b.id));
+            waiting.notify(webhook_wait_key(bot.id));
             old.reset();
         }
-        if (!b.webhook)
+        if (!bot.webhook)
             return;
-        const auto mine = runs[b.id] = std::make_shared<delivery_run>();
+        const auto mine = runs[bot.id] = std::make_shared<delivery_run>();
         running.spawn("telegram webhook",
-            [self = shared_from_this(), id = b.id, mine] { return self->run_delivery_loop(id, mine); });
+            [self = shared_from_this(), id = bot.id, mine] { return self->run_delivery_loop(id, mine); });
     }
 
     async::task<void> run_delivery_loop(std::int64_t id, std::shared_ptr<delivery_run> mine)
     {
         while (!mine->is_over) {
-            auto* const b = w.messenger.find_bot(id);
-            if (b == nullptr || !b->webhook)
+            auto* const bot = state.messenger.find_bot(id);
+            if (bot == nullptr || !bot->webhook)
                 co_return;
             const auto now = steady_clock::now();
-            const auto& queue = b->updates.waiting();
+            const auto& queue = bot->updates.waiting();
             for (auto at = queue.upper_bound(mine->plan.last_added()); at != queue.end(); ++at)
                 mine->plan.add(at->first, at->second.ordering_key(), now);
-            while (mine->in_flight < b->webhook->max_connections) {
+            while (mine->in_flight < bot->webhook->max_connections) {
                 const auto update = mine->plan.take_next_due(now);
                 if (!update)
                     break;
@@ -80,7 +80,7 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
             std::chrono::milliseconds until_next = std::chrono::hours(1);
             if (const auto due = mine->plan.next_due())
                 until_next = std::chrono::ceil<std::chrono::milliseconds>(*due - now);
-            if (mine->in_flight >= b->webhook->max_connections)
+            if (mine->in_flight >= bot->webhook->max_connections)
                 until_next = std::chrono::hours(1); // until a delivery finishes
             const auto how = co_await waiting.wait(until_next, webhook_wait_key(id));
             if (how == wait_registry::outcome::stopped)
@@ -90,44 +90,45 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
 
     async::task<void> deliver_update(std::int64_t id, std::shared_ptr<delivery_run> mine, std::int32_t number)
     {
-        auto* b = w.messenger.find_bot(id);
-        if (b != nullptr)
-            b->updates.drop_expired(w.now());
-        if (b == nullptr || !b->webhook || !b->updates.waiting().contains(number)) {
+        auto* bot = state.messenger.find_bot(id);
+        if (bot != nullptr)
+            bot->updates.drop_expired(state.now());
+        if (bot == nullptr || !bot->webhook || !bot->updates.waiting().contains(number)) {
             finish_delivery(id, *mine);
             mine->plan.mark_done(number, steady_clock::now());
             co_return;
         }
-        const auto scale = w.settings.telegram_time_scale;
-        http::client_request r;
-        r.method = "POST";
-        r.url = b->webhook->url;
-        r.headers.set("Content-Type", "application/json");
-        if (!b->webhook->secret.empty())
-            r.headers.set("X-Telegram-Bot-Api-Secret-Token", b->webhook->secret);
-        r.body = telegram_json(w.messenger).update_json(b->updates.waiting().at(number), *b).dump();
-        r.deadline = std::chrono::milliseconds(delivery_timeout) / scale;
-        const auto response = co_await client.send(std::move(r));
+        const auto scale = state.settings.telegram_time_scale;
+        http::client_request request;
+        request.method = "POST";
+        request.url = bot->webhook->url;
+        request.headers.set("Content-Type", "application/json");
+        if (!bot->webhook->secret.empty())
+            request.headers.set("X-Telegram-Bot-Api-Secret-Token", bot->webhook->secret);
+        request.body =
+            telegram_json(state.messenger).update_json(bot->updates.waiting().at(number), *bot).dump();
+        request.deadline = std::chrono::milliseconds(delivery_timeout) / scale;
+        const auto response = co_await client.send(std::move(request));
 
         finish_delivery(id, *mine);
-        b = w.messenger.find_bot(id);
-        if (mine->is_over || b == nullptr || !b->webhook)
+        bot = state.messenger.find_bot(id);
+        if (mine->is_over || bot == nullptr || !bot->webhook)
             co_return;
-        auto& hook = *b->webhook;
+        auto& hook = *bot->webhook;
         const bool is_taken = response && response->status >= 200 && response->status < 300;
-        if (response && hook.should_disable(response->status, w.now())) {
-            b->webhook.reset();
-            restart_delivery_loop(*b);
+        if (response && hook.should_disable(response->status, state.now())) {
+            bot->webhook.reset();
+            restart_delivery_loop(*bot);
             co_return;
         }
         if (is_taken) {
-            b->updates.drop(number);
+            bot->updates.drop(number);
             mine->plan.mark_done(number, steady_clock::now());
             if (owner.on_reply && !response->body.empty())
-                owner.on_reply(*b, response->body);
+                owner.on_reply(*bot, response->body);
             co_return;
         }
-        hook.last_error_at = w.now();
+        hook.last_error_at = state.now();
         hook.last_error = response ? "Wrong response from the webhook: " + std::to_string(response->status)
                           : response.error().code == http::errc::not_sent ? "Connection refused"
                                                                           : "Read timeout expired";
@@ -136,9 +137,9 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         const auto wait =
             mine->plan.schedule_retry(number, steady_clock::now(), static_cast<int>(seconds), scale);
         // Drop an update that would expire before its retry.
-        const auto update = b->updates.waiting().find(number);
-        if (update != b->updates.waiting().end() && update->second.expires_at < w.now() + wait)
-            b->updates.drop(number);
+        const auto update = bot->updates.waiting().find(number);
+        if (update != bot->updates.waiting().end() && update->second.expires_at < state.now() + wait)
+            bot->updates.drop(number);
     }
 
     void finish_delivery(std::int64_t id, delivery_run& mine)
@@ -147,7 +148,7 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         waiting.notify(webhook_wait_key(id));
     }
 
-    world& w;
+    world& state;
     wait_registry& waiting;
     telegram_webhooks& owner;
     http::client client;
@@ -155,8 +156,8 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
     std::map<std::int64_t, std::shared_ptr<delivery_run>> runs;
 };
 
-telegram_webhooks::telegram_webhooks(async::executor ex, world& w, wait_registry& waiting)
-    : impl_(std::make_shared<impl>(std::move(ex), w, waiting, *this))
+telegram_webhooks::telegram_webhooks(async::executor ex, world& state, wait_registry& waiting)
+    : impl_(std::make_shared<impl>(std::move(ex), state, waiting, *this))
 {}
 
 telegram_webhooks::~telegram_webhooks() = default;
@@ -171,15 +172,15 @@ async::task<void> telegram_webhooks::stop()
     co_await impl_->running.close();
 }
 
-void telegram_webhooks::on_webhook_changed(const telegram::bot& b)
+void telegram_webhooks::on_webhook_changed(const telegram::bot& bot)
 {
-    impl_->restart_delivery_loop(b);
+    impl_->restart_delivery_loop(bot);
 }
 
-void telegram_webhooks::wake(const telegram::bot& b)
+void telegram_webhooks::wake(const telegram::bot& bot)
 {
-    if (b.webhook)
-        impl_->waiting.notify(webhook_wait_key(b.id));
+    if (bot.webhook)
+        impl_->waiting.notify(webhook_wait_key(bot.id));
 }
 
 } // namespace coursegate::sandbox

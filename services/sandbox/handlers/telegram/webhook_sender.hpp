@@ -13,11 +13,11 @@
 
 namespace coursegate::sandbox {
 
-// Lives on one executor; `w` and `waiting` must outlive it.
+// Lives on one executor; `state` and `waiting` must outlive it.
 class telegram_webhooks final : public async::component
 {
 public:
-    telegram_webhooks(async::executor ex, world& w, wait_registry& waiting);
+    telegram_webhooks(async::executor ex, world& state, wait_registry& waiting);
     ~telegram_webhooks() override;
 
     std::string_view name() const override { return "telegram-webhooks"; }
@@ -26,8 +26,8 @@ public:
     async::health check() const override { return {}; }
 
     // The bot's webhook was set, changed or removed: abandons the deliveries to the old webhook.
-    void on_webhook_changed(const telegram::bot& b);
-    void wake(const telegram::bot& b); // the bot's queue has a new update
+    void on_webhook_changed(const telegram::bot& bot);
+    void wake(const telegram::bot& bot); // the bot's queue has a new update
 
     // A webhook may respond with a call of its own ({"method":"sendMessage",…}).
     std::function<void(telegram::bot&, const std::string& body)> on_reply;

@@ -7,6 +7,6 @@
 
 namespace coursegate::sandbox {
 
-http::response handle_yookassa_request(world& w, const http::request& r, response_info& info);
+http::response handle_yookassa_request(world& state, const http::request& request, response_info& info);
 
 } // namespace coursegate::sandbox

@@ -175,25 +175,25 @@ std::int64_t read_amount(const nlohmann::json& in, const std::string& name, cons
 }
 
 yookassa::receipt_items check_receipt(
-    const nlohmann::json& body, const yookassa::shop& s, std::int64_t amount)
+    const nlohmann::json& body, const yookassa::shop& shop, std::int64_t amount)
 {
     const auto& receipt = json_field_or_null(body, "receipt");
-    if (receipt.is_null() && !s.sends_receipts)
+    if (receipt.is_null() && !shop.sends_receipts)
         return {};
     if (!receipt.is_object())
         throw invalid_parameter("receipt", "Receipt is missing or illegal");
     return read_receipt_items(receipt, amount, "receipt.");
 }
 
-yookassa::receipt read_receipt(const nlohmann::json& body, const yookassa::shop& s)
+yookassa::receipt read_receipt(const nlohmann::json& body, const yookassa::shop& shop)
 {
-    if (!s.sends_receipts)
+    if (!shop.sends_receipts)
         throw invalid_parameter("", "Receipts are not set up for this shop");
     const auto type = read_short_text(body, "type", 64);
     if (type != "payment" && type != "refund")
         throw invalid_parameter("type", "payment or refund is expected");
     yookassa::receipt out;
-    out.shop = s.id;
+    out.shop = shop.id;
     auto& object = type == "payment" ? out.payment : out.refund;
     object = read_short_text(body, type + "_id", 36);
     if (object.empty())
@@ -214,7 +214,7 @@ yookassa::receipt read_receipt(const nlohmann::json& body, const yookassa::shop&
     return out;
 }
 
-yookassa::payment_params read_payment(const nlohmann::json& body, const yookassa::shop& s)
+yookassa::payment_params read_payment(const nlohmann::json& body, const yookassa::shop& shop)
 {
     yookassa::payment_params out;
     out.amount = read_amount(body, "amount");
@@ -233,7 +233,7 @@ yookassa::payment_params read_payment(const nlohmann::json& body, const yookassa
     if (out.saved_method.empty())
         read_confirmation(body, out);
 
-    out.items = check_receipt(body, s, out.amount);
+    out.items = check_receipt(body, shop, out.amount);
     if (!out.items.empty()) {
         const auto& customer = body.at("receipt").at("customer");
         const auto email = read_short_text(customer, "email", 254);
