@@ -11,7 +11,7 @@ struct settings
     // All
     int latency_ms = 0;           // delay before every response
     int bytes_per_second = 0;     // of a body; 0: at once
-    std::string false_assumption; // an id of the probe, such as "B7"; see the README
+    std::string false_assumption; // an id of the probe, such as "B7"; see docs/reference/sandbox.md
 
     // Stepik
     int page_size = 20;               // rows of a page

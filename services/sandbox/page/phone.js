@@ -40,7 +40,7 @@ const texts = {
 
 // `chat` is the open channel or group; 0: the chat with the bot.
 const state = { language: initialLanguage, user: 0, bot: 0, chat: 0, view: null, pressed: null, start: '' };
-const offset = 6_000_000_000; // a person's Telegram id is their Stepik ID and this, see README
+const offset = 6_000_000_000; // a person's Telegram ID is their Stepik ID plus this
 const t = (key) => texts[state.language][key];
 const chatTarget = () => ({ user: state.user, bot: state.bot, ...(state.chat && { chat: state.chat }) });
 

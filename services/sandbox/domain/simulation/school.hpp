@@ -1,4 +1,4 @@
-// Courses, people and pictures that replace the recorded sample course. See "Another school" in the README.
+// Courses, people and pictures that replace the recorded sample course. See docs/reference/sandbox.md.
 #pragma once
 
 #include "domain/boomstream/sample_videos.hpp"
