@@ -20,21 +20,21 @@ gateway_call build_post_request(std::string path, const telegram_user& who, std:
 }
 
 // For responses that only a bug or a wrong setting in one of the two daemons can cause.
-[[noreturn]] void throw_unexpected_response(const gateway_response& a)
+[[noreturn]] void throw_unexpected_response(const gateway_response& response)
 {
-    throw base::dependency_down(
-        "web-gateway rejected account linking: " + std::to_string(a.status) + " " + a.error_code());
+    throw base::dependency_down("web-gateway rejected account linking: " + std::to_string(response.status) +
+                                " " + response.error_code());
 }
 
-std::string_view proof_name(proof_kind p)
+std::string_view proof_name(proof_kind proof)
 {
-    return p == proof_kind::token   ? "token"
-           : p == proof_kind::code  ? "code"
-           : p == proof_kind::phone ? "phone"
-                                    : "question";
+    return proof == proof_kind::token   ? "token"
+           : proof == proof_kind::code  ? "code"
+           : proof == proof_kind::phone ? "phone"
+                                        : "question";
 }
 
-link_status parse_link_status(const gateway_response& a)
+link_status parse_link_status(const gateway_response& response)
 {
     constexpr auto refusals = std::to_array<std::pair<std::string_view, link_status>>({
         {"proof_not_found", link_status::invalid_proof},
@@ -44,11 +44,11 @@ link_status parse_link_status(const gateway_response& a)
         {"duplicate", link_status::telegram_taken},
         {"has_another_account", link_status::account_taken},
     });
-    const auto why = a.error_code();
+    const auto why = response.error_code();
     for (const auto& [slug, meaning] : refusals)
         if (slug == why)
             return meaning;
-    throw_unexpected_response(a);
+    throw_unexpected_response(response);
 }
 
 } // namespace
@@ -60,16 +60,16 @@ async::task<link_options> fetch_link_options(gateway_client& gateway, const tele
     call.body["bot"] = bot_username;
     if (lesson_id > 0)
         call.body["lesson_id"] = lesson_id;
-    const auto a = co_await gateway.call(std::move(call));
-    if (!a.is_ok())
-        throw_unexpected_response(a);
+    const auto response = co_await gateway.call(std::move(call));
+    if (!response.is_ok())
+        throw_unexpected_response(response);
     link_options out;
-    if (const auto url = a.body.find("url"); url != a.body.end() && url->is_string())
+    if (const auto url = response.body.find("url"); url != response.body.end() && url->is_string())
         out.page = url->get<std::string>();
-    out.stepik_page = a.body.value("stepik_url", "");
-    out.can_link_by_email = a.body.value("can_link_by_email", false);
-    out.can_link_by_phone = a.body.value("can_link_by_phone", false);
-    out.has_return_link = a.body.value("has_return_link", false);
+    out.stepik_page = response.body.value("stepik_url", "");
+    out.can_link_by_email = response.body.value("can_link_by_email", false);
+    out.can_link_by_phone = response.body.value("can_link_by_phone", false);
+    out.has_return_link = response.body.value("has_return_link", false);
     co_return out;
 }
 
@@ -79,16 +79,16 @@ async::task<code_email_status> send_verification_code(gateway_client& gateway, c
     auto call = build_post_request("/v1/telegram-links/emails", who, std::move(key));
     call.body["email"] = email;
     call.body["language"] = language;
-    const auto a = co_await gateway.call(std::move(call));
-    if (a.is_ok())
+    const auto response = co_await gateway.call(std::move(call));
+    if (response.is_ok())
         co_return code_email_status::accepted;
-    if (a.status == 400)
+    if (response.status == 400)
         co_return code_email_status::invalid_email;
-    if (a.status == 404)
+    if (response.status == 404)
         co_return code_email_status::email_disabled;
-    if (a.status == 429)
+    if (response.status == 429)
         co_return code_email_status::rate_limited;
-    throw_unexpected_response(a);
+    throw_unexpected_response(response);
 }
 
 async::task<link_result> link_account(gateway_client& gateway, const telegram_user& who, proof_kind by,
@@ -100,25 +100,25 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
     call.body["language"] = language;
     if (by == proof_kind::token || by == proof_kind::phone)
         call.body["require_confirmation"] = true;
-    const auto a = co_await gateway.call(std::move(call));
+    const auto response = co_await gateway.call(std::move(call));
     link_result out;
-    if (!a.is_ok()) {
-        out.status = parse_link_status(a);
+    if (!response.is_ok()) {
+        out.status = parse_link_status(response);
         co_return out;
     }
-    if (a.status == 202) {
+    if (response.status == 202) {
         out.status = link_status::needs_confirmation;
-        out.question = a.body.value("question", "");
-        out.ending_methods = a.body.value("ending_sign_in_methods", std::vector<std::string>());
-        for (const auto& one : a.body.value("accounts", nlohmann::json::array()))
+        out.question = response.body.value("question", "");
+        out.ending_methods = response.body.value("ending_sign_in_methods", std::vector<std::string>());
+        for (const auto& one : response.body.value("accounts", nlohmann::json::array()))
             out.offered.push_back({one.value("name", ""), one.value("email", ""), one.value("made_by", ""),
                 one.value("is_self_registered", false), one.value("has_stepik", false),
                 one.value("purchases", std::vector<std::string>())});
         co_return out;
     }
-    out.status = a.body.value("is_new", true) ? link_status::linked : link_status::already_linked;
-    out.lesson_id = a.body.value("lesson_id", std::int64_t{0});
-    out.first_name = a.body.value("first_name", "");
+    out.status = response.body.value("is_new", true) ? link_status::linked : link_status::already_linked;
+    out.lesson_id = response.body.value("lesson_id", std::int64_t{0});
+    out.first_name = response.body.value("first_name", "");
     co_return out;
 }
 

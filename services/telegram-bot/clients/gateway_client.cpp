@@ -16,37 +16,37 @@ constexpr int max_retries = 2;
 
 // web-gateway would answer 403. The check here makes a forgotten declaration fail the bot's own tests, whose gateway
 // is a stub.
-void require_declared_call(const gateway_call& c)
+void require_declared_call(const gateway_call& call)
 {
-    const auto path = c.path.substr(0, c.path.find('?'));
+    const auto path = call.path.substr(0, call.path.find('?'));
     const auto& declared = slices::find("telegram-bot").calls;
     const auto is_it = [&](const slices::api_call& one) {
-        return one.method == c.method && slices::patterns_overlap(one.path, path) &&
-               (one.as != slices::acting_as::itself) == c.actor_id.has_value();
+        return one.method == call.method && slices::patterns_overlap(one.path, path) &&
+               (one.as != slices::acting_as::itself) == call.actor_id.has_value();
     };
     if (std::none_of(declared.begin(), declared.end(), is_it))
         throw std::logic_error(
-            "`calls` of services/telegram-bot/slice.json does not include " + c.method + " " + path);
+            "`calls` of services/telegram-bot/slice.json does not include " + call.method + " " + path);
 }
 
-http::client_request build_request(const gateway_settings& s, const gateway_call& c)
+http::client_request build_request(const gateway_settings& settings, const gateway_call& call)
 {
     http::client_request out;
     out.destination = http::destination::internal;
-    out.method = c.method;
-    out.url = s.url + c.path;
-    out.headers.set("Authorization", "Bearer " + s.token.expose());
-    if (c.actor_id)
-        out.headers.set("X-Actor", base::to_string(*c.actor_id));
-    if (!c.key.empty())
-        out.headers.set("Idempotency-Key", c.key);
-    if (!c.body.is_null()) {
+    out.method = call.method;
+    out.url = settings.url + call.path;
+    out.headers.set("Authorization", "Bearer " + settings.token.expose());
+    if (call.actor_id)
+        out.headers.set("X-Actor", base::to_string(*call.actor_id));
+    if (!call.key.empty())
+        out.headers.set("Idempotency-Key", call.key);
+    if (!call.body.is_null()) {
         out.headers.set("Content-Type", "application/json");
-        out.body = c.body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+        out.body = call.body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
     }
     out.deadline = request_timeout;
     out.retries = max_retries;
-    out.idempotent = !c.key.empty(); // the gateway deduplicates by the key
+    out.idempotent = !call.key.empty(); // the gateway deduplicates by the key
     return out;
 }
 
@@ -54,10 +54,10 @@ http::client_request build_request(const gateway_settings& s, const gateway_call
 
 // After a crash during the call, the update runs again and repeats the call with the same key. The gateway then
 // returns its earlier response.
-async::task<gateway_response> gateway_client::call(gateway_call c)
+async::task<gateway_response> gateway_client::call(gateway_call call)
 {
-    require_declared_call(c);
-    auto request = build_request(settings_, c);
+    require_declared_call(call);
+    auto request = build_request(settings_, call);
     const auto response = co_await web_.send(std::move(request));
     if (!response.has_value())
         throw base::dependency_down("web-gateway is not responding: " + response.error().detail);

@@ -43,12 +43,13 @@ struct gateway_response
 class gateway_client
 {
 public:
-    gateway_client(http::client& web, gateway_settings s) : web_(web), settings_(std::move(s)) {}
+    gateway_client(http::client& web, gateway_settings settings) : web_(web), settings_(std::move(settings))
+    {}
 
     // Returns 2xx and 4xx responses. Any other response, or none, throws base::dependency_down: a write may or may not
     // have happened, and a retry with the same key finds out. A call that `calls` of slice.json lacks throws
     // std::logic_error.
-    async::task<gateway_response> call(gateway_call c);
+    async::task<gateway_response> call(gateway_call call);
 
 private:
     http::client& web_;

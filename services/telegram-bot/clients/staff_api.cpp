@@ -6,34 +6,34 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // Readers for members that may be null or absent.
-std::string string_field(const nlohmann::json& j, const char* name)
+std::string string_field(const nlohmann::json& object, const char* name)
 {
-    const auto found = j.find(name);
-    return found != j.end() && found->is_string() ? found->get<std::string>() : std::string();
+    const auto found = object.find(name);
+    return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
-std::int64_t integer_field(const nlohmann::json& j, const char* name)
+std::int64_t integer_field(const nlohmann::json& object, const char* name)
 {
-    const auto found = j.find(name);
-    return found != j.end() && found->is_number() ? found->get<std::int64_t>() : 0;
+    const auto found = object.find(name);
+    return found != object.end() && found->is_number() ? found->get<std::int64_t>() : 0;
 }
 
-std::optional<base::time_point> time_field(const nlohmann::json& j, const char* name)
+std::optional<base::time_point> time_field(const nlohmann::json& object, const char* name)
 {
-    const auto read = base::parse_iso8601(string_field(j, name));
+    const auto read = base::parse_iso8601(string_field(object, name));
     return read ? std::optional(*read) : std::nullopt;
 }
 
-std::optional<base::uuid> uuid_field(const nlohmann::json& j, const char* name)
+std::optional<base::uuid> uuid_field(const nlohmann::json& object, const char* name)
 {
-    const auto read = base::parse_uuid(string_field(j, name));
+    const auto read = base::parse_uuid(string_field(object, name));
     return read ? std::optional(*read) : std::nullopt;
 }
 
 template <base::described_enum State>
-State state_field(const nlohmann::json& j)
+State state_field(const nlohmann::json& object)
 {
-    return base::find_api_enum<State>(string_field(j, "state")).value_or(fallback_of(State{}));
+    return base::find_api_enum<State>(string_field(object, "state")).value_or(fallback_of(State{}));
 }
 
 std::string short_hash(const std::string& text)
@@ -42,25 +42,25 @@ std::string short_hash(const std::string& text)
 }
 
 template <class T, class Read>
-gateway_result<T> parse_response(const gateway_response& a, const Read& read)
+gateway_result<T> parse_response(const gateway_response& response, const Read& read)
 {
     gateway_result<T> out;
-    if (a.is_ok())
-        out.value = read(a.body);
+    if (response.is_ok())
+        out.value = read(response.body);
     else
-        out.error_code = a.error_code().empty() ? "refused" : a.error_code();
+        out.error_code = response.error_code().empty() ? "refused" : response.error_code();
     return out;
 }
 
-failure_group parse_failure_group(const nlohmann::json& j)
+failure_group parse_failure_group(const nlohmann::json& object)
 {
     failure_group out;
-    out.course_id = integer_field(j, "course_id");
-    out.reason = string_field(j, "provider_reason");
-    out.needs_manual_action = j.value("needs_manual_action", false);
-    out.videos = integer_field(j, "grants");
-    out.people = integer_field(j, "people");
-    out.since = time_field(j, "since");
+    out.course_id = integer_field(object, "course_id");
+    out.reason = string_field(object, "provider_reason");
+    out.needs_manual_action = object.value("needs_manual_action", false);
+    out.videos = integer_field(object, "grants");
+    out.people = integer_field(object, "people");
+    out.since = time_field(object, "since");
     return out;
 }
 
@@ -71,59 +71,60 @@ std::string email_field(const nlohmann::json& person)
     return out.ends_with(".invalid") ? out.substr(0, out.find('@')) : out;
 }
 
-found_student parse_student(const nlohmann::json& j)
+found_student parse_student(const nlohmann::json& object)
 {
     found_student out;
-    out.id = uuid_field(j, "id").value_or(base::uuid{});
-    out.email = email_field(j);
-    out.name = string_field(j, "first_name");
-    if (const auto last = string_field(j, "last_name"); !last.empty())
+    out.id = uuid_field(object, "id").value_or(base::uuid{});
+    out.email = email_field(object);
+    out.name = string_field(object, "first_name");
+    if (const auto last = string_field(object, "last_name"); !last.empty())
         out.name += (out.name.empty() ? "" : " ") + last;
-    out.telegram_username = string_field(j, "telegram_username");
-    if (const auto stepik = integer_field(j, "stepik_user_id"); stepik != 0)
+    out.telegram_username = string_field(object, "telegram_username");
+    if (const auto stepik = integer_field(object, "stepik_user_id"); stepik != 0)
         out.stepik_user_id = stepik;
-    out.has_code = j.value("has_boom_code", false);
+    out.has_code = object.value("has_boom_code", false);
     return out;
 }
 
-student_course parse_course(const nlohmann::json& j)
+student_course parse_course(const nlohmann::json& object)
 {
     student_course out;
-    out.id = integer_field(j, "course_id");
-    out.title = string_field(j, "title");
-    for (const auto& l : j.at("lessons")) {
-        out.lessons.push_back({integer_field(l, "lesson_id"), string_field(l, "title"),
-            state_field<courses::display_state>(l)});
-        out.is_closed = string_field(l, "stage") == courses::to_string(courses::stage::course_closed);
+    out.id = integer_field(object, "course_id");
+    out.title = string_field(object, "title");
+    for (const auto& lesson_json : object.at("lessons")) {
+        out.lessons.push_back({integer_field(lesson_json, "lesson_id"), string_field(lesson_json, "title"),
+            state_field<courses::display_state>(lesson_json)});
+        out.is_closed =
+            string_field(lesson_json, "stage") == courses::to_string(courses::stage::course_closed);
     }
     return out;
 }
 
-lesson_grant parse_grant(const nlohmann::json& j)
+lesson_grant parse_grant(const nlohmann::json& object)
 {
     lesson_grant out;
-    out.subscription = string_field(j, "subscription_code");
-    out.state = state_field<courses::grant_state>(j);
-    out.provider_reason = string_field(j, "provider_reason");
-    out.next_attempt_at = time_field(j, "next_attempt_at");
-    out.confirmed_at = time_field(j, "confirmed_at");
-    out.revoked_by = string_field(j, "revoked_by");
-    out.revoke_reason = string_field(j, "revoke_reason");
+    out.subscription = string_field(object, "subscription_code");
+    out.state = state_field<courses::grant_state>(object);
+    out.provider_reason = string_field(object, "provider_reason");
+    out.next_attempt_at = time_field(object, "next_attempt_at");
+    out.confirmed_at = time_field(object, "confirmed_at");
+    out.revoked_by = string_field(object, "revoked_by");
+    out.revoke_reason = string_field(object, "revoke_reason");
     return out;
 }
 
-lesson_trail parse_access_trail(const nlohmann::json& j)
+lesson_trail parse_access_trail(const nlohmann::json& object)
 {
     lesson_trail out;
-    out.open = j.value("open", false);
-    out.student = email_field(j.at("user"));
-    out.course_title = string_field(j.at("course"), "title");
-    out.lesson_title = string_field(j.at("lesson"), "title");
-    out.sentence = string_field(j, "sentence");
-    out.is_paused = state_field<courses::course_state>(j.at("course")) == courses::course_state::paused;
-    out.is_closed = string_field(j, "stage") == "course_closed";
-    out.has_ended = string_field(j, "stage") == "access_ended";
-    const auto& trail = j.at("trail");
+    out.open = object.value("open", false);
+    out.student = email_field(object.at("user"));
+    out.course_title = string_field(object.at("course"), "title");
+    out.lesson_title = string_field(object.at("lesson"), "title");
+    out.sentence = string_field(object, "sentence");
+    out.is_paused = state_field<courses::course_state>(object.at("course")) == courses::course_state::paused;
+    out.is_closed = string_field(object, "stage") == "course_closed";
+    out.has_ended = string_field(object, "stage") == "access_ended";
+    const auto& trail = object.at("trail");
     for (const auto& m : trail.at("media")) {
         out.has_video = true;
         out.has_subscription = out.has_subscription || !string_field(m, "subscription_code").empty();
@@ -134,26 +135,26 @@ lesson_trail parse_access_trail(const nlohmann::json& j)
     out.last_read_at = time_field(trail.at("stepik"), "last_read_at");
     for (const auto& g : trail.at("grants"))
         out.grants.push_back(parse_grant(g));
-    if (const auto d = trail.find("decision"); d != trail.end() && d->is_object()) {
-        out.decided_by = string_field(*d, "by");
-        out.decided_because = string_field(*d, "because");
-        out.decided_open = d->value("open", false);
+    if (const auto decision = trail.find("decision"); decision != trail.end() && decision->is_object()) {
+        out.decided_by = string_field(*decision, "by");
+        out.decided_because = string_field(*decision, "because");
+        out.decided_open = decision->value("open", false);
     }
     for (const auto* which : {"course_problems", "provider_problems"})
-        for (const auto& p : j.at("ops").at(which))
+        for (const auto& p : object.at("ops").at(which))
             out.problems.push_back(p.get<std::string>());
     return out;
 }
 
-staff_request parse_staff_request(const nlohmann::json& j)
+staff_request parse_staff_request(const nlohmann::json& object)
 {
     staff_request out;
-    out.kind = string_field(j, "kind");
-    out.state = state_field<courses::request_state>(j);
-    out.detail = string_field(j, "detail");
-    out.course_id = integer_field(j, "course_id");
-    out.lesson_id = integer_field(j, "lesson_id");
-    out.user_id = uuid_field(j, "user_id");
+    out.kind = string_field(object, "kind");
+    out.state = state_field<courses::request_state>(object);
+    out.detail = string_field(object, "detail");
+    out.course_id = integer_field(object, "course_id");
+    out.lesson_id = integer_field(object, "lesson_id");
+    out.user_id = uuid_field(object, "user_id");
     return out;
 }
 
@@ -182,21 +183,21 @@ std::string dead_letter_queue::short_id() const
 
 async::task<gateway_response> staff_api::get(std::string path)
 {
-    gateway_call c;
-    c.path = std::move(path);
-    c.actor_id = who_;
-    co_return co_await gateway_.call(std::move(c));
+    gateway_call request;
+    request.path = std::move(path);
+    request.actor_id = who_;
+    co_return co_await gateway_.call(std::move(request));
 }
 
 async::task<gateway_response> staff_api::post(std::string path, nlohmann::json body, std::string key)
 {
-    gateway_call c;
-    c.method = "POST";
-    c.path = std::move(path);
-    c.body = std::move(body);
-    c.actor_id = who_;
-    c.key = std::move(key);
-    co_return co_await gateway_.call(std::move(c));
+    gateway_call request;
+    request.method = "POST";
+    request.path = std::move(path);
+    request.body = std::move(body);
+    request.actor_id = who_;
+    request.key = std::move(key);
+    co_return co_await gateway_.call(std::move(request));
 }
 
 async::task<gateway_result<today_summary>> staff_api::fetch_today_summary(
@@ -204,9 +205,9 @@ async::task<gateway_result<today_summary>> staff_api::fetch_today_summary(
 {
     const auto a =
         co_await get("/v1/today?lang=" + language + "&time_zone=" + base::percent_encode(time_zone));
-    co_return parse_response<today_summary>(a, [](const nlohmann::json& j) {
-        today_summary out{string_field(j, "headline"), {}};
-        for (const auto& line : j.at("lines")) {
+    co_return parse_response<today_summary>(a, [](const nlohmann::json& object) {
+        today_summary out{string_field(object, "headline"), {}};
+        for (const auto& line : object.at("lines")) {
             const auto& next = line.at("actions").at(0);
             out.lines.push_back({string_field(line, "sentence"), string_field(line, "facts"),
                 string_field(next, "label"), string_field(next, "page"), line.value("is_news", false)});
@@ -224,21 +225,21 @@ async::task<gateway_result<std::vector<failure_group>>> staff_api::list_failures
 
 async::task<gateway_result<std::vector<dead_letter_queue>>> staff_api::list_dead_letters()
 {
-    const auto a = co_await get("/v1/dead-letters");
-    const auto read = [](const nlohmann::json& j) {
-        return dead_letter_queue{string_field(j, "queue"), integer_field(j, "dead_letter_count")};
+    const auto response = co_await get("/v1/dead-letters");
+    const auto read = [](const nlohmann::json& object) {
+        return dead_letter_queue{string_field(object, "queue"), integer_field(object, "dead_letter_count")};
     };
     co_return parse_response<std::vector<dead_letter_queue>>(
-        a, list_parser<dead_letter_queue>("queues", read));
+        response, list_parser<dead_letter_queue>("queues", read));
 }
 
 async::task<gateway_result<std::vector<found_student>>> staff_api::find_students(
     std::string search, int limit)
 {
-    const auto a =
+    const auto response =
         co_await get("/v1/users?limit=" + std::to_string(limit) + "&q=" + base::percent_encode(search));
     co_return parse_response<std::vector<found_student>>(
-        a, list_parser<found_student>("users", parse_student));
+        response, list_parser<found_student>("users", parse_student));
 }
 
 async::task<gateway_result<found_student>> staff_api::fetch_student(base::uuid id)
@@ -258,10 +259,10 @@ async::task<gateway_result<std::vector<student_course>>> staff_api::list_lessons
 async::task<gateway_result<lesson_trail>> staff_api::explain_access(
     base::uuid id, std::int64_t course_id, std::int64_t lesson_id, std::string language)
 {
-    const auto a = co_await get("/v1/access-explanation?user=" + base::to_string(id) +
-                                "&course=" + std::to_string(course_id) +
-                                "&lesson=" + std::to_string(lesson_id) + "&lang=" + language);
-    co_return parse_response<lesson_trail>(a, parse_access_trail);
+    const auto response = co_await get("/v1/access-explanation?user=" + base::to_string(id) +
+                                       "&course=" + std::to_string(course_id) +
+                                       "&lesson=" + std::to_string(lesson_id) + "&lang=" + language);
+    co_return parse_response<lesson_trail>(response, parse_access_trail);
 }
 
 async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool open, base::uuid id,
@@ -276,8 +277,8 @@ async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool o
     if (!message_to_student.empty())
         body["message_to_student"] = std::move(message_to_student);
     const auto a = co_await post(open ? "/v1/grants" : "/v1/revocations", std::move(body), std::move(key));
-    co_return parse_response<base::uuid>(
-        a, [](const nlohmann::json& j) { return uuid_field(j, "request_id").value_or(base::uuid{}); });
+    co_return parse_response<base::uuid>(a,
+        [](const nlohmann::json& object) { return uuid_field(object, "request_id").value_or(base::uuid{}); });
 }
 
 async::task<gateway_result<staff_request>> staff_api::fetch_request(base::uuid request_id)
@@ -295,8 +296,8 @@ async::task<gateway_result<std::int64_t>> staff_api::retry_failures(
     body["needs_manual_action"] = what.needs_manual_action;
     body["reason"] = std::move(reason);
     const auto a = co_await post("/v1/failures/retry", std::move(body), std::move(key));
-    co_return parse_response<std::int64_t>(
-        a, [](const nlohmann::json& j) { return static_cast<std::int64_t>(j.at("requests").size()); });
+    co_return parse_response<std::int64_t>(a,
+        [](const nlohmann::json& object) { return static_cast<std::int64_t>(object.at("requests").size()); });
 }
 
 async::task<gateway_result<bool>> staff_api::redrive_dead_letters(

@@ -69,61 +69,62 @@ void read_chat(update& out, const dom::element& chat)
 
 // True if the message has content other than text. A message with neither is a service message of Telegram's:
 // a member joined, a message was pinned.
-bool has_non_text_content(const dom::element& m)
+bool has_non_text_content(const dom::element& element)
 {
     constexpr std::array<std::string_view, 13> kinds{"contact", "photo", "voice", "video", "video_note",
         "audio", "document", "sticker", "location", "poll", "dice", "story", "paid_media"};
-    return std::any_of(kinds.begin(), kinds.end(), [&](std::string_view kind) { return has_field(m, kind); });
+    return std::any_of(
+        kinds.begin(), kinds.end(), [&](std::string_view kind) { return has_field(element, kind); });
 }
 
-void read_payment(update& out, const dom::element& p)
+void read_payment(update& out, const dom::element& element)
 {
-    out.payment.payload = get_string(p, "invoice_payload");
-    out.payment.currency = get_string(p, "currency");
-    out.payment.amount = get_integer(p, "total_amount");
-    out.payment.charge_id = get_string(p, "telegram_payment_charge_id");
+    out.payment.payload = get_string(element, "invoice_payload");
+    out.payment.currency = get_string(element, "currency");
+    out.payment.amount = get_integer(element, "total_amount");
+    out.payment.charge_id = get_string(element, "telegram_payment_charge_id");
 }
 
-void read_message(update& out, const dom::element& m)
+void read_message(update& out, const dom::element& element)
 {
-    if (has_field(m, "chat"))
-        read_chat(out, get_object(m, "chat"));
-    out.message_id = get_integer(m, "message_id");
-    out.migrated_to_chat_id = get_integer(m, "migrate_to_chat_id");
+    if (has_field(element, "chat"))
+        read_chat(out, get_object(element, "chat"));
+    out.message_id = get_integer(element, "message_id");
+    out.migrated_to_chat_id = get_integer(element, "migrate_to_chat_id");
     if (out.migrated_to_chat_id != 0) {
         out.kind = update_kind::chat_migrated;
         return;
     }
-    if (has_field(m, "new_chat_title")) {
+    if (has_field(element, "new_chat_title")) {
         out.kind = update_kind::chat_updated;
-        out.chat.title = get_string(m, "new_chat_title");
+        out.chat.title = get_string(element, "new_chat_title");
         return;
     }
     for (const auto& [name, what] : {std::pair{"successful_payment", update_kind::paid},
              std::pair{"refunded_payment", update_kind::refunded}})
-        if (has_field(m, name)) {
+        if (has_field(element, name)) {
             out.kind = what;
-            read_payment(out, get_object(m, name));
-            out.payment.paid_at = get_integer(m, "date");
+            read_payment(out, get_object(element, name));
+            out.payment.paid_at = get_integer(element, "date");
         }
-    if (!has_field(m, "from"))
+    if (!has_field(element, "from"))
         return; // a channel's own post
-    const auto from = get_object(m, "from");
+    const auto from = get_object(element, "from");
     read_sender(out, from);
     if (!out.payment.charge_id.empty())
         return;
     if (get_bool(from, "is_bot"))
         return; // also how a group's anonymous administrators are shown
-    out.is_caption = has_field(m, "caption");
-    out.text = get_string(m, out.is_caption ? "caption" : "text");
-    if (out.text.empty() && !has_non_text_content(m))
+    out.is_caption = has_field(element, "caption");
+    out.text = get_string(element, out.is_caption ? "caption" : "text");
+    if (out.text.empty() && !has_non_text_content(element))
         return;
     out.kind = update_kind::message;
-    out.album = get_string(m, "media_group_id");
-    if (!has_field(m, "contact"))
+    out.album = get_string(element, "media_group_id");
+    if (!has_field(element, "contact"))
         return;
     // A person can share any contact, so only the sender's own number proves an identity.
-    const auto contact = get_object(m, "contact");
+    const auto contact = get_object(element, "contact");
     if (get_integer(contact, "user_id") == out.from.id) {
         auto digits = get_string(contact, "phone_number");
         std::erase_if(digits, [](unsigned char c) { return std::isdigit(c) == 0; });
@@ -181,33 +182,33 @@ bool read_chat_event(update& out, const dom::element& event)
     return true;
 }
 
-update parse_update_element(const dom::element& u)
+update parse_update_element(const dom::element& element)
 {
     update out;
-    if (u["update_id"].get(out.id) != simdjson::SUCCESS)
+    if (element["update_id"].get(out.id) != simdjson::SUCCESS)
         throw std::invalid_argument("update has no update_id");
-    if (has_field(u, "message"))
-        read_message(out, get_object(u, "message"));
-    else if (has_field(u, "callback_query"))
-        read_callback_query(out, get_object(u, "callback_query"));
-    else if (has_field(u, "my_chat_member")) {
-        if (read_chat_event(out, get_object(u, "my_chat_member")))
+    if (has_field(element, "message"))
+        read_message(out, get_object(element, "message"));
+    else if (has_field(element, "callback_query"))
+        read_callback_query(out, get_object(element, "callback_query"));
+    else if (has_field(element, "my_chat_member")) {
+        if (read_chat_event(out, get_object(element, "my_chat_member")))
             out.kind = out.member.is_inside ? update_kind::unblocked : update_kind::blocked;
     }
-    else if (has_field(u, "chat_member")) {
-        if (read_chat_event(out, get_object(u, "chat_member")))
+    else if (has_field(element, "chat_member")) {
+        if (read_chat_event(out, get_object(element, "chat_member")))
             out.kind = update_kind::member_changed;
     }
-    else if (has_field(u, "chat_join_request")) {
-        read_chat_event(out, get_object(u, "chat_join_request"));
+    else if (has_field(element, "chat_join_request")) {
+        read_chat_event(out, get_object(element, "chat_join_request"));
         out.kind = update_kind::join_requested;
     }
-    else if (has_field(u, "channel_post")) {
-        read_message(out, get_object(u, "channel_post"));
+    else if (has_field(element, "channel_post")) {
+        read_message(out, get_object(element, "channel_post"));
         out.kind = update_kind::chat_updated; // a command in a channel is a post like any other
     }
-    else if (has_field(u, "pre_checkout_query")) {
-        const auto query = get_object(u, "pre_checkout_query");
+    else if (has_field(element, "pre_checkout_query")) {
+        const auto query = get_object(element, "pre_checkout_query");
         out.kind = update_kind::checkout;
         out.query_id = get_string(query, "id");
         if (has_field(query, "from"))
@@ -215,8 +216,8 @@ update parse_update_element(const dom::element& u)
         out.chat_id = out.from.id;
         read_payment(out, query);
     }
-    else if (has_field(u, "subscription")) { // a failed renewal shows as a charge that does not come
-        const auto change = get_object(u, "subscription");
+    else if (has_field(element, "subscription")) { // a failed renewal shows as a charge that does not come
+        const auto change = get_object(element, "subscription");
         if (get_string(change, "state") == "canceled" && has_field(change, "user")) { // provider's word
             out.kind = update_kind::subscription_cancelled;
             read_sender(out, get_object(change, "user"));

@@ -24,11 +24,12 @@ bool takes_parameter(audience::kind who)
 
 } // namespace
 
-std::string to_string(const audience& a)
+std::string to_string(const audience& audience)
 {
-    if (a.who == audience::kind::filtered)
-        return a.terms;
-    return std::string(base::name_of(a.who)) + (takes_parameter(a.who) ? "_" + std::to_string(a.number) : "");
+    if (audience.who == audience::kind::filtered)
+        return audience.terms;
+    return std::string(base::name_of(audience.who)) +
+           (takes_parameter(audience.who) ? "_" + std::to_string(audience.number) : "");
 }
 
 std::optional<audience> parse_audience(std::string_view name)

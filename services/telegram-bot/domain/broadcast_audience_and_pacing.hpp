@@ -39,7 +39,7 @@ struct audience
 };
 
 // "everybody", "stuck", "quiet_7", "passed_501", "unpassed_501": in buttons and in the database.
-std::string to_string(const audience& a);
+std::string to_string(const audience& audience);
 // nullopt for the terms of a filtered audience, too.
 std::optional<audience> parse_audience(std::string_view name);
 

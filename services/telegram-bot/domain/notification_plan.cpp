@@ -7,15 +7,15 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-void set_if_earlier(std::optional<base::time_point>& at, base::time_point t)
+void set_if_earlier(std::optional<base::time_point>& at, base::time_point time)
 {
-    at = at ? std::min(*at, t) : t;
+    at = at ? std::min(*at, time) : time;
 }
 
 // Each grant triggers a check at once; this poll catches changes that come without a grant.
-base::time_point next_poll_time(const lesson_unlock& o, base::time_point now)
+base::time_point next_poll_time(const lesson_unlock& unlock, base::time_point now)
 {
-    const base::duration waited = now - o.enqueued_at;
+    const base::duration waited = now - unlock.enqueued_at;
     return now + std::clamp<base::duration>(waited, std::chrono::seconds(10), std::chrono::hours(1));
 }
 
@@ -27,19 +27,20 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     notification_plan out;
     std::vector<lesson_unlock> fresh;
     std::vector<lesson_unlock> backfill;
-    for (const auto& o : waiting) {
-        if (o.status == lesson_unlock::lesson_status::locked)
-            out.drops.push_back({o, "locked before notification"});
-        else if (o.is_backfill && o.is_summed_up)
-            out.drops.push_back({o, "covered by course summary"});
-        else if (o.status == lesson_unlock::lesson_status::pending && now - o.enqueued_at > max_unlock_wait)
-            out.drops.push_back({o, "unlock timed out"});
-        else if (o.status == lesson_unlock::lesson_status::pending) {
-            set_if_earlier(out.next_check, next_poll_time(o, now));
-            out.is_urgent = out.is_urgent || !o.is_backfill;
+    for (const auto& unlock : waiting) {
+        if (unlock.status == lesson_unlock::lesson_status::locked)
+            out.drops.push_back({unlock, "locked before notification"});
+        else if (unlock.is_backfill && unlock.is_summed_up)
+            out.drops.push_back({unlock, "covered by course summary"});
+        else if (unlock.status == lesson_unlock::lesson_status::pending &&
+                 now - unlock.enqueued_at > max_unlock_wait)
+            out.drops.push_back({unlock, "unlock timed out"});
+        else if (unlock.status == lesson_unlock::lesson_status::pending) {
+            set_if_earlier(out.next_check, next_poll_time(unlock, now));
+            out.is_urgent = out.is_urgent || !unlock.is_backfill;
         }
         else
-            (o.is_backfill ? backfill : fresh).push_back(o);
+            (unlock.is_backfill ? backfill : fresh).push_back(unlock);
     }
 
     if (!fresh.empty()) {
@@ -62,7 +63,7 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     for (const auto course : courses) {
         std::vector<lesson_unlock> of_course;
         std::copy_if(backfill.begin(), backfill.end(), std::back_inserter(of_course),
-            [&](const lesson_unlock& o) { return o.course_id == course; });
+            [&](const lesson_unlock& unlock) { return unlock.course_id == course; });
         const auto [first, last] = std::minmax_element(of_course.begin(), of_course.end(),
             [](const lesson_unlock& a, const lesson_unlock& b) { return a.enqueued_at < b.enqueued_at; });
         const base::time_point calm = last->enqueued_at + summary_delay;

@@ -51,18 +51,20 @@ page paginate(const std::vector<button_rows>& things, std::int64_t wanted)
     return out;
 }
 
-std::vector<button> page_buttons(const page& p, const std::function<std::string(std::int64_t)>& data)
+std::vector<button> page_buttons(const page& page, const std::function<std::string(std::int64_t)>& data)
 {
     std::vector<button> out;
-    if (p.total == 1)
+    if (page.total == 1)
         return out;
     // The first page, the last page, and five around the current page.
-    const auto from = std::clamp<std::int64_t>(p.current - 2, 2, std::max<std::int64_t>(2, p.total - 5));
-    for (std::int64_t n = 1; n <= p.total; ++n) {
-        if (n != 1 && n != p.total && (n < from || n > from + 4))
+    const auto from =
+        std::clamp<std::int64_t>(page.current - 2, 2, std::max<std::int64_t>(2, page.total - 5));
+    for (std::int64_t page_number = 1; page_number <= page.total; ++page_number) {
+        if (page_number != 1 && page_number != page.total && (page_number < from || page_number > from + 4))
             continue;
-        const auto number = std::to_string(n);
-        out.push_back({n == p.current ? "· " + number + " ·" : number, button::kind::callback, data(n)});
+        const auto number = std::to_string(page_number);
+        out.push_back({page_number == page.current ? "· " + number + " ·" : number, button::kind::callback,
+            data(page_number)});
     }
     return out;
 }

@@ -36,6 +36,6 @@ constexpr std::int64_t page_containing(std::size_t position)
 }
 
 // "1 · 2 · 3": at most seven in a row, the first and the last among them. Empty where there is one page only.
-std::vector<button> page_buttons(const page& p, const std::function<std::string(std::int64_t)>& data);
+std::vector<button> page_buttons(const page& page, const std::function<std::string(std::int64_t)>& data);
 
 } // namespace coursegate::telegram_bot

@@ -15,36 +15,39 @@ std::chrono::microseconds seconds_to_interval(double seconds)
 
 } // namespace
 
-send_rate bot_send_rate(const rate_limits& l)
+send_rate bot_send_rate(const rate_limits& limits)
 {
     // 2% slower, so that no second exceeds the limit, except through replies claimed early (reply_lookahead).
     constexpr double slower = 1.02;
-    return l.per_second <= 0 ? send_rate{} : send_rate{seconds_to_interval(slower / l.per_second)};
+    return limits.per_second <= 0 ? send_rate{} : send_rate{seconds_to_interval(slower / limits.per_second)};
 }
 
-send_rate chat_send_rate(const rate_limits& l)
+send_rate chat_send_rate(const rate_limits& limits)
 {
-    return l.chat_per_second <= 0 ? send_rate{}
-                                  : send_rate{seconds_to_interval(1 / l.chat_per_second), chat_burst_size};
+    return limits.chat_per_second <= 0
+               ? send_rate{}
+               : send_rate{seconds_to_interval(1 / limits.chat_per_second), chat_burst_size};
 }
 
-send_rate group_send_rate(const rate_limits& l)
+send_rate group_send_rate(const rate_limits& limits)
 {
-    if (l.group_per_minute <= 0)
-        return chat_send_rate(l);
-    const auto at_once = std::clamp(static_cast<int>(l.group_per_minute) - 1, 1, chat_burst_size);
-    const send_rate by_minute{seconds_to_interval(60 / std::max(1.0, l.group_per_minute - at_once)), at_once};
-    return std::max(by_minute, chat_send_rate(l), [](auto& a, auto& b) { return a.interval < b.interval; });
+    if (limits.group_per_minute <= 0)
+        return chat_send_rate(limits);
+    const auto at_once = std::clamp(static_cast<int>(limits.group_per_minute) - 1, 1, chat_burst_size);
+    const send_rate by_minute{
+        seconds_to_interval(60 / std::max(1.0, limits.group_per_minute - at_once)), at_once};
+    return std::max(
+        by_minute, chat_send_rate(limits), [](auto& a, auto& b) { return a.interval < b.interval; });
 }
 
-std::size_t available_capacity(const send_rate& p, std::chrono::microseconds ahead,
+std::size_t available_capacity(const send_rate& rate, std::chrono::microseconds ahead,
     std::chrono::microseconds max_ahead, std::size_t limit)
 {
-    if (p.interval.count() <= 0)
+    if (rate.interval.count() <= 0)
         return limit;
     if (ahead > max_ahead)
         return 0;
-    return std::min(limit, static_cast<std::size_t>((max_ahead - ahead) / p.interval) + 1);
+    return std::min(limit, static_cast<std::size_t>((max_ahead - ahead) / rate.interval) + 1);
 }
 
 } // namespace coursegate::telegram_bot

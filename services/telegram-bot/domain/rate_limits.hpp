@@ -25,9 +25,9 @@ struct rate_limits // 0: none
     double group_per_minute = 20; // to a group, including the burst
 };
 
-send_rate bot_send_rate(const rate_limits& l);
-send_rate chat_send_rate(const rate_limits& l);
-send_rate group_send_rate(const rate_limits& l);
+send_rate bot_send_rate(const rate_limits& limits);
+send_rate chat_send_rate(const rate_limits& limits);
+send_rate group_send_rate(const rate_limits& limits);
 
 // Messages are claimed a little early, so that one claim takes several of them.
 inline constexpr std::chrono::milliseconds claim_lookahead{100};
@@ -37,7 +37,7 @@ inline constexpr std::chrono::milliseconds reply_lookahead{200};
 
 // How many messages may be claimed when the allowance is used up for `ahead` from now and may be used up to
 // `max_ahead`.
-std::size_t available_capacity(const send_rate& p, std::chrono::microseconds ahead,
+std::size_t available_capacity(const send_rate& rate, std::chrono::microseconds ahead,
     std::chrono::microseconds max_ahead, std::size_t limit);
 
 } // namespace coursegate::telegram_bot

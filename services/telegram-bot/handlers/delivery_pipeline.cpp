@@ -9,11 +9,11 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // A pool for work that Telegram waits for: storing updates and answering checkouts. Neither queues behind handlers.
-db::settings intake_pool_settings(db::settings s)
+db::settings intake_pool_settings(db::settings settings)
 {
-    s.connections = slices::find("telegram-bot").extra_connections_beside(s.connections);
-    s.statement_timeout = std::chrono::seconds(5);
-    return s;
+    settings.connections = slices::find("telegram-bot").extra_connections_beside(settings.connections);
+    settings.statement_timeout = std::chrono::seconds(5);
+    return settings;
 }
 
 std::vector<std::string> polled_bots(const config& cfg)

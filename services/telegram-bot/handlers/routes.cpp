@@ -115,16 +115,16 @@ update_handler handler_for_command(const bot_context& ctx, update_context& updat
 
 update_handler handler_for_text(const bot_context& ctx, update_context& update)
 {
-    const auto& u = update.update;
-    if (u.text.starts_with('/'))
+    const auto& incoming = update.update;
+    if (incoming.text.starts_with('/'))
         return handler_for_command(ctx, update);
-    if (update.prompt && update.prompt->telegram_id == u.from.id && update.prompt->step != draft_step)
+    if (update.prompt && update.prompt->telegram_id == incoming.from.id && update.prompt->step != draft_step)
         return find_route(
             prompts, std::string_view(update.prompt->step).substr(0, update.prompt->step.find('.')));
-    if (u.is_group)
+    if (incoming.is_group)
         return nullptr;
     // Accept a mailed code without an active prompt: the person may have used other screens until the email came.
-    return !update.account && is_verification_code(u.text) ? handle_linking_input : search_lessons;
+    return !update.account && is_verification_code(incoming.text) ? handle_linking_input : search_lessons;
 }
 
 // A caption counts as typed text everywhere.
@@ -145,25 +145,25 @@ async::task<response> handle_caption(bot_context& ctx, const update_context& upd
 
 update_handler handler_for(const bot_context& ctx, update_context& update)
 {
-    const auto& u = update.update;
-    if (u.kind == update_kind::button_pressed) {
-        const auto found =
-            find_route(buttons, ctx.hooks.buttons, std::string_view(u.data).substr(0, u.data.find('_')));
+    const auto& incoming = update.update;
+    if (incoming.kind == update_kind::button_pressed) {
+        const auto found = find_route(
+            buttons, ctx.hooks.buttons, std::string_view(incoming.data).substr(0, incoming.data.find('_')));
         return found != nullptr ? found : show_help; // a button of an old menu, or of a disabled module
     }
-    if (u.kind == update_kind::join_requested || u.kind == update_kind::member_changed)
+    if (incoming.kind == update_kind::join_requested || incoming.kind == update_kind::member_changed)
         return handle_member_update;
-    if (u.kind == update_kind::blocked || u.kind == update_kind::unblocked ||
-        u.kind == update_kind::chat_updated)
-        return u.is_group ? handle_bot_status_update : nullptr;
-    if (u.kind != update_kind::message)
+    if (incoming.kind == update_kind::blocked || incoming.kind == update_kind::unblocked ||
+        incoming.kind == update_kind::chat_updated)
+        return incoming.is_group ? handle_bot_status_update : nullptr;
+    if (incoming.kind != update_kind::message)
         return nullptr;
-    if (u.phone) // in a group, a contact is meant for the other members
-        return u.is_group ? nullptr : link_by_phone;
-    if (u.text.empty())
-        return u.is_group ? nullptr : handle_non_text_message;
+    if (incoming.phone) // in a group, a contact is meant for the other members
+        return incoming.is_group ? nullptr : link_by_phone;
+    if (incoming.text.empty())
+        return incoming.is_group ? nullptr : handle_non_text_message;
     const auto found = handler_for_text(ctx, update);
-    return found != nullptr && u.is_caption ? handle_caption : found;
+    return found != nullptr && incoming.is_caption ? handle_caption : found;
 }
 
 std::vector<site::inner_route> site_routes(const site_context& ctx, const channel_context& channels)

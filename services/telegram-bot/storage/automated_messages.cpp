@@ -30,10 +30,10 @@ constexpr db::statement take_due_automatic{"telegram.take_due_automatic", R"(
 constexpr db::statement select_archived_course{"telegram.select_archived_course",
     "select from catalog.v_course_titles where course_id = $1 and archived_at is not null"};
 
-nlohmann::json audit_log_json(const automated_message& a)
+nlohmann::json audit_log_json(const automated_message& automated)
 {
-    return {{"is_enabled", a.is_enabled}, {"subject", a.subject.value_or("")}, {"text", a.text.value_or("")},
-        {"is_offer", a.is_offer}};
+    return {{"is_enabled", automated.is_enabled}, {"subject", automated.subject.value_or("")},
+        {"text", automated.text.value_or("")}, {"is_offer", automated.is_offer}};
 }
 
 } // namespace
@@ -47,15 +47,17 @@ automated_message load_automated_message(db::transaction& tx, std::int64_t cours
     return out;
 }
 
-void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& a)
+void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& automated)
 {
-    const auto before = audit_log_json(load_automated_message(tx, a.course_id, a.who));
-    if (before == audit_log_json(a))
+    const auto before = audit_log_json(load_automated_message(tx, automated.course_id, automated.who));
+    if (before == audit_log_json(automated))
         return;
-    tx.exec(upsert_automatic, a.course_id, a.who, a.is_enabled, a.subject, a.text, a.is_offer, a.changed_by);
-    const auto target =
-        "course/" + std::to_string(a.course_id) + "/automatic-letter/" + std::string(base::name_of(a.who));
-    site::write_audit(tx, "telegram-bot", by, "broadcast.automate", target, before, audit_log_json(a));
+    tx.exec(upsert_automatic, automated.course_id, automated.who, automated.is_enabled, automated.subject,
+        automated.text, automated.is_offer, automated.changed_by);
+    const auto target = "course/" + std::to_string(automated.course_id) + "/automatic-letter/" +
+                        std::string(base::name_of(automated.who));
+    site::write_audit(
+        tx, "telegram-bot", by, "broadcast.automate", target, before, audit_log_json(automated));
 }
 
 std::optional<automated_message> claim_due_automated_message(db::transaction& tx)

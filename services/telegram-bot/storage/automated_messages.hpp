@@ -25,7 +25,7 @@ struct automated_message
 // A message that nobody has set is off, and has the default content.
 automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind who);
 // Also writes to the audit log. A message that is on becomes due at once.
-void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& a);
+void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& automated);
 
 // A message that is on and was last checked ten minutes ago; nullopt if there is none. Marks it as checked, so that no
 // other instance takes it.

@@ -63,19 +63,19 @@ std::vector<known_bot> list_known_bots(db::transaction& tx)
     return out;
 }
 
-void save_bot(db::transaction& tx, const known_bot& b)
+void save_bot(db::transaction& tx, const known_bot& known)
 {
-    tx.exec(upsert_bot, b.name, b.id, b.username, b.profile_digest);
+    tx.exec(upsert_bot, known.name, known.id, known.username, known.profile_digest);
 }
 
 void purge_removed_bots(db::transaction& tx, const std::vector<bot>& bots)
 {
     std::vector<std::string> names, usernames;
     std::vector<std::int64_t> ids;
-    for (const auto& b : bots) {
-        names.push_back(b.name);
-        ids.push_back(b.id);
-        usernames.push_back(b.username);
+    for (const auto& app : bots) {
+        names.push_back(app.name);
+        ids.push_back(app.id);
+        usernames.push_back(app.username);
     }
     tx.exec(mark_bots_configured, names, ids, usernames);
     save_bot_courses(tx, bots);

@@ -171,27 +171,29 @@ constexpr db::statement select_closed_students{"telegram.select_closed_students"
 
 // Runs a statement whose parameters are those of telegram.resolve_recipients.
 pqxx::result exec_recipient_query(
-    db::transaction& tx, const db::statement& s, const broadcast& b, const transports& by)
+    db::transaction& tx, const db::statement& query, const broadcast& broadcast, const transports& by)
 {
-    const auto members = b.student ? std::vector<site::audience_member>{{*b.student}}
-                                   : site::load_audience_members(
-                                         tx, b.filter ? *b.filter : audience_in_courses(b.to, b.courses));
+    const auto members = broadcast.student
+                             ? std::vector<site::audience_member>{{*broadcast.student}}
+                             : site::load_audience_members(tx,
+                                   broadcast.filter ? *broadcast.filter
+                                                    : audience_in_courses(broadcast.to, broadcast.courses));
     // The audience of all contacts includes students whose course is closed. Staff can write only to each of them alone.
     std::set<std::pair<base::uuid, std::int64_t>> closed;
-    if (!b.student)
-        for (const auto& row : tx.exec(select_closed_students, b.courses))
+    if (!broadcast.student)
+        for (const auto& row : tx.exec(select_closed_students, broadcast.courses))
             closed.emplace(db::get<base::uuid>(row, "user_id"), db::get<std::int64_t>(row, "course_id"));
     std::vector<base::uuid> people;
     std::vector<std::int64_t> their_courses;
-    for (const auto& m : members) {
-        const auto course_id = m.course_id != 0 ? m.course_id : b.courses.front();
-        if (closed.contains({m.user_id, course_id}))
+    for (const auto& member : members) {
+        const auto course_id = member.course_id != 0 ? member.course_id : broadcast.courses.front();
+        if (closed.contains({member.user_id, course_id}))
             continue;
-        people.push_back(m.user_id);
+        people.push_back(member.user_id);
         their_courses.push_back(course_id);
     }
-    return tx.exec(s, people, their_courses, b.courses, b.to.who, b.written_by, b.is_offer, b.is_automatic,
-        by.bots, by.has_mail, daily_cold_message_limit);
+    return tx.exec(query, people, their_courses, broadcast.courses, broadcast.to.who, broadcast.written_by,
+        broadcast.is_offer, broadcast.is_automatic, by.bots, by.has_mail, daily_cold_message_limit);
 }
 
 template <class T>
@@ -204,42 +206,44 @@ std::vector<T> column_slice(const pqxx::result& rows, const char* name, int firs
 }
 
 // Whether the audience asks only for what Stepik knows. Buyers, guests and the like have an account anyway.
-bool could_include_students_without_account(const broadcast& b)
+bool could_include_students_without_account(const broadcast& broadcast)
 {
     constexpr std::string_view kinds[] = {"contacts", "students", "enrolled", "stuck", "away", "finishing",
         "active", "quiet", "passed", "unpassed", "stopped_at"};
-    return !b.student && std::ranges::all_of(site::parse_audience_terms(to_string(b.to), "audience"),
-                             [&](const site::audience_term& term) {
-                                 return term.is_negated || std::ranges::count(kinds, term.kind) > 0;
-                             });
+    return !broadcast.student &&
+           std::ranges::all_of(site::parse_audience_terms(to_string(broadcast.to), "audience"),
+               [&](const site::audience_term& term) {
+                   return term.is_negated || std::ranges::count(kinds, term.kind) > 0;
+               });
 }
 
-bool needs_lesson(const broadcast& b)
+bool needs_lesson(const broadcast& broadcast)
 {
-    return is_automation_trigger(b.to.who) || has_lesson_placeholder({b.subject, b.text});
+    return is_automation_trigger(broadcast.to.who) ||
+           has_lesson_placeholder({broadcast.subject, broadcast.text});
 }
 
 } // namespace
 
-site::audience audience_in_courses(const audience& a, const std::vector<std::int64_t>& courses)
+site::audience audience_in_courses(const audience& audience, const std::vector<std::int64_t>& courses)
 {
     site::audience out;
-    for (const auto& term : site::parse_audience_terms(to_string(a), "audience"))
+    for (const auto& term : site::parse_audience_terms(to_string(audience), "audience"))
         out.parts.push_back({term, term.subject, courses});
     return out;
 }
 
-broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& b, const transports& by)
+broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& broadcast, const transports& by)
 {
-    const auto rows = exec_recipient_query(tx, select_preview, b, by);
+    const auto rows = exec_recipient_query(tx, select_preview, broadcast, by);
     broadcast_preview out{db::read<recipient_counts>(rows[0]), {}};
     out.example.first_name = db::get<std::string>(rows[0], "first_name");
     out.example.course_title = db::get<std::string>(rows[0], "course_title");
     out.example.contact = db::get<std::string>(rows[0], "contact");
     out.example.reply_to = db::get<std::string>(rows[0], "reply_to");
-    if (could_include_students_without_account(b))
+    if (could_include_students_without_account(broadcast))
         out.without_account = db::get<int>(rows[0], "without_account");
-    if (needs_lesson(b)) {
+    if (needs_lesson(broadcast)) {
         out.example.course_id = db::get<std::int64_t>(rows[0], "course_id");
         out.example.lesson_id = db::get_optional<std::int64_t>(rows[0], "lesson_id");
         out.example.lesson_title = db::get<std::string>(rows[0], "lesson_title");
@@ -258,16 +262,16 @@ std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, con
     return db::read_first<recipient_profile>(tx.exec(select_recipient, user_id, courses, writer, sees_all));
 }
 
-void snapshot_recipients(db::transaction& tx, const broadcast& b, const transports& by)
+void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const transports& by)
 {
     tx.exec(lock_addressees);
-    const auto rows = exec_recipient_query(tx, select_recipients, b, by);
+    const auto rows = exec_recipient_query(tx, select_recipients, broadcast, by);
     const int recipients = static_cast<int>(rows.size());
     int declined = 0, limited = 0;
     for (int first = 0; first < recipients; first += recipients_per_insert) {
         const int end = std::min(recipients, first + recipients_per_insert);
         const auto outcomes = column_slice<std::string>(rows, "outcome", first, end);
-        tx.exec(insert_recipients, b.id, first, column_slice<base::uuid>(rows, "user_id", first, end),
+        tx.exec(insert_recipients, broadcast.id, first, column_slice<base::uuid>(rows, "user_id", first, end),
             column_slice<std::int64_t>(rows, "course_id", first, end),
             column_slice<std::int64_t>(rows, "chat_id", first, end),
             column_slice<bool>(rows, "is_stranger", first, end), outcomes,
@@ -275,28 +279,29 @@ void snapshot_recipients(db::transaction& tx, const broadcast& b, const transpor
         declined += static_cast<int>(std::ranges::count(outcomes, "declined"));
         limited += static_cast<int>(std::ranges::count(outcomes, "limited"));
     }
-    tx.exec(begin_sending, b.id, recipients, declined, limited);
+    tx.exec(begin_sending, broadcast.id, recipients, declined, limited);
 }
 
-std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& b,
+std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& broadcast,
     const std::vector<std::int64_t>& positions, const transports& by, std::string_view outcome)
 {
     std::vector<recipient> out;
     if (positions.empty())
         return out;
-    for (const auto& r : tx.exec(update_routes, b.id, positions, b.courses.front(), b.written_by, b.is_offer,
-             by.bots, by.has_mail, outcome, needs_lesson(b)))
-        if (db::get_optional<std::string>(r, "bot"))
-            out.push_back(db::read<recipient>(r));
+    for (const auto& row :
+        tx.exec(update_routes, broadcast.id, positions, broadcast.courses.front(), broadcast.written_by,
+            broadcast.is_offer, by.bots, by.has_mail, outcome, needs_lesson(broadcast)))
+        if (db::get_optional<std::string>(row, "bot"))
+            out.push_back(db::read<recipient>(row));
         else
-            ++(outcome == "gone" ? b.bot_blocked_count : b.opted_out_count);
+            ++(outcome == "gone" ? broadcast.bot_blocked_count : broadcast.opted_out_count);
     return out;
 }
 
-void withdraw_unwanted_messages(db::transaction& tx, broadcast& b, const transports& by)
+void withdraw_unwanted_messages(db::transaction& tx, broadcast& broadcast, const transports& by)
 {
-    b.opted_out_count +=
-        static_cast<int>(tx.exec(withdraw_unwanted, b.id, b.written_by, by.bots).affected_rows());
+    broadcast.opted_out_count += static_cast<int>(
+        tx.exec(withdraw_unwanted, broadcast.id, broadcast.written_by, by.bots).affected_rows());
 }
 
 std::optional<email_headers> load_email_headers(

@@ -57,8 +57,8 @@ struct recipient
     std::string lesson_title;
 };
 
-// `a` in these courses, for a caller that has checked the rights. `a` is not audience::kind::one.
-site::audience audience_in_courses(const audience& a, const std::vector<std::int64_t>& courses);
+// `audience` in these courses, for a caller that has checked the rights. `audience` is not audience::kind::one.
+site::audience audience_in_courses(const audience& audience, const std::vector<std::int64_t>& courses);
 
 // What sending `b` now would do. Changes nothing.
 struct broadcast_preview
@@ -67,7 +67,7 @@ struct broadcast_preview
     recipient example;       // a recipient's name and lesson; only the course's facts if nobody is reached
     int without_account = 0; // students of its courses; 0 if the audience could not include them anyway
 };
-broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& b, const transports& by);
+broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& broadcast, const transports& by);
 
 int count_students_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
@@ -86,17 +86,17 @@ std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, con
 // Freezes the audience of an accepted broadcast as its recipients, and sets it to "sending". People who get no message
 // come first and have their outcome at once; an automated message does not list them. Takes seconds for 50,000, so it
 // does not run in an update handler. A broadcast that was stopped meanwhile stays "stopping".
-void snapshot_recipients(db::transaction& tx, const broadcast& b, const transports& by);
+void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const transports& by);
 
 // Chooses the transport for the recipients at `positions`, and returns those that have one. The others are settled as
-// `outcome` ("declined" or "gone"), and counted in `b`. The caller must queue the messages in the same transaction:
+// `outcome` ("declined" or "gone"), and counted in `broadcast`. The caller must queue the messages in the same transaction:
 // Telegram messages under broadcast_message_key, emails under `email_id`.
-std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& b,
+std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& broadcast,
     const std::vector<std::int64_t>& positions, const transports& by, std::string_view outcome);
 
 // Takes back the Telegram messages that wait for quiet hours to end, if their recipients have unsubscribed meanwhile, and
-// counts them in `b`. An email is checked when it goes out.
-void withdraw_unwanted_messages(db::transaction& tx, broadcast& b, const transports& by);
+// counts them in `broadcast`. An email is checked when it goes out.
+void withdraw_unwanted_messages(db::transaction& tx, broadcast& broadcast, const transports& by);
 
 // The headers of a queued email, read when it goes out; nullopt if its recipient no longer wants it.
 struct email_headers

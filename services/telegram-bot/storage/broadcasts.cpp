@@ -145,24 +145,25 @@ broadcast broadcast_from_row(const pqxx::row& row)
 }
 
 // Automated messages need none: they belong to the course, and outlast whoever enabled them.
-std::vector<std::string> rights_required_by(const broadcast& b)
+std::vector<std::string> rights_required_by(const broadcast& broadcast)
 {
-    if (b.is_automatic)
+    if (broadcast.is_automatic)
         return {};
-    if (!b.filter)
-        return {std::to_string(b.courses.front()) + ":students"};
-    auto out = b.filter->required;
-    if (b.filter->is_whole_school && b.filter->parts.front().term.kind == "contacts")
+    if (!broadcast.filter)
+        return {std::to_string(broadcast.courses.front()) + ":students"};
+    auto out = broadcast.filter->required;
+    if (broadcast.filter->is_whole_school && broadcast.filter->parts.front().term.kind == "contacts")
         out.emplace_back("school:owner"); // no course has this name, so only admins have it
     return out;
 }
 
 // Each course's authors find the action in their log.
-void audit_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b, std::string_view what,
-    const nlohmann::json& after)
+void audit_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast,
+    std::string_view what, const nlohmann::json& after)
 {
-    for (const auto course_id : b.courses) {
-        const auto target = "course/" + std::to_string(course_id) + "/broadcast/" + base::to_string(b.id);
+    for (const auto course_id : broadcast.courses) {
+        const auto target =
+            "course/" + std::to_string(course_id) + "/broadcast/" + base::to_string(broadcast.id);
         site::write_audit(tx, "telegram-bot", by, what, target, nullptr, after);
     }
 }
@@ -185,13 +186,14 @@ bool broadcast::is_in_progress() const
     return false;
 }
 
-void save_broadcast_draft(db::transaction& tx, const broadcast& b)
+void save_broadcast_draft(db::transaction& tx, const broadcast& broadcast)
 {
-    tx.exec(delete_drafts, b.written_by);
-    tx.exec(insert_draft, b.id, b.bot, b.courses, to_string(b.to), b.student, b.subject, b.text, b.is_offer,
-        b.is_automatic, b.written_by, b.chat_id,
-        b.filter ? std::optional(site::audience_to_json(*b.filter).dump()) : std::nullopt,
-        rights_required_by(b), b.send_at);
+    tx.exec(delete_drafts, broadcast.written_by);
+    tx.exec(insert_draft, broadcast.id, broadcast.bot, broadcast.courses, to_string(broadcast.to),
+        broadcast.student, broadcast.subject, broadcast.text, broadcast.is_offer, broadcast.is_automatic,
+        broadcast.written_by, broadcast.chat_id,
+        broadcast.filter ? std::optional(site::audience_to_json(*broadcast.filter).dump()) : std::nullopt,
+        rights_required_by(broadcast), broadcast.send_at);
 }
 
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id)
@@ -214,33 +216,35 @@ bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, con
     return !tx.exec(select_has_rights, id, person).empty();
 }
 
-bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b)
+bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast)
 {
-    if (tx.exec(start, b.id, b.message_id, b.written_by).empty())
+    if (tx.exec(start, broadcast.id, broadcast.message_id, broadcast.written_by).empty())
         return false;
     // A message to one person stays out of the log, which could not erase it with that person.
-    if (!b.is_automatic)
-        audit_broadcast(tx, by, b, "broadcast.send",
-            {{"audience", b.to.terms.empty() ? base::name_of(b.to.who) : std::string_view(b.to.terms)},
-                {"text", b.student ? "" : b.text}});
+    if (!broadcast.is_automatic)
+        audit_broadcast(tx, by, broadcast, "broadcast.send",
+            {{"audience", broadcast.to.terms.empty() ? base::name_of(broadcast.to.who)
+                                                     : std::string_view(broadcast.to.terms)},
+                {"text", broadcast.student ? "" : broadcast.text}});
     tx.wake_after_commit(broadcasts_topic);
     return true;
 }
 
-void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b)
+void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast)
 {
-    const auto stopped = tx.exec(stop, b.id);
+    const auto stopped = tx.exec(stop, broadcast.id);
     if (stopped.empty())
         return;
-    audit_broadcast(tx, by, b, "broadcast.stop", {{"state", base::name_of(broadcast_state::stopping)}});
-    tx.exec(
-        withdraw, b.id, db::get<std::string>(stopped[0], "bot"), db::get<int>(stopped[0], "queued_count"));
+    audit_broadcast(
+        tx, by, broadcast, "broadcast.stop", {{"state", base::name_of(broadcast_state::stopping)}});
+    tx.exec(withdraw, broadcast.id, db::get<std::string>(stopped[0], "bot"),
+        db::get<int>(stopped[0], "queued_count"));
     tx.wake_after_commit(broadcasts_topic);
 }
 
-void cancel_queued_messages(db::transaction& tx, const broadcast& b)
+void cancel_queued_messages(db::transaction& tx, const broadcast& broadcast)
 {
-    tx.exec(withdraw, b.id, b.bot, b.queued_count);
+    tx.exec(withdraw, broadcast.id, broadcast.bot, broadcast.queued_count);
 }
 
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx)
@@ -265,7 +269,7 @@ std::optional<broadcast> lock_active_broadcast(db::transaction& tx, const base::
     return found && found->is_in_progress() ? found : std::nullopt;
 }
 
-queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
+queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcast)
 {
     queue_status out;
     std::vector<std::int64_t> positions;
@@ -275,39 +279,41 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
         outcomes.emplace_back(outcome);
         ++counted;
     };
-    int first_open = b.queued_count + 1;
-    for (const auto& r : tx.exec(select_open, b.id, b.queued_count, b.bot, b.all_settled)) {
-        const auto state = db::get<message_state>(r, "state");
+    int first_open = broadcast.queued_count + 1;
+    for (const auto& row :
+        tx.exec(select_open, broadcast.id, broadcast.queued_count, broadcast.bot, broadcast.all_settled))
+    {
+        const auto state = db::get<message_state>(row, "state");
         switch (state) {
         case message_state::waiting:
         case message_state::sending:
             ++out.waiting;
-            first_open = std::min(first_open, db::get<int>(r, "ordinal"));
-            out.ready += db::get<bool>(r, "ready") ? 1 : 0;
+            first_open = std::min(first_open, db::get<int>(row, "ordinal"));
+            out.ready += db::get<bool>(row, "ready") ? 1 : 0;
             break;
         case message_state::sent:
-            settled(r, "sent", b.sent_count);
-            b.sent_by_email_count += db::get<bool>(r, "by_mail") ? 1 : 0;
+            settled(row, "sent", broadcast.sent_count);
+            broadcast.sent_by_email_count += db::get<bool>(row, "by_mail") ? 1 : 0;
             break;
         case message_state::refused:
         case message_state::unconfirmed:
         case message_state::dropped:
-            if (db::get<bool>(r, "gone") && b.state == broadcast_state::sending) {
-                out.blocked.push_back(db::get<int>(r, "ordinal"));
-                first_open = std::min(first_open, db::get<int>(r, "ordinal"));
+            if (db::get<bool>(row, "gone") && broadcast.state == broadcast_state::sending) {
+                out.blocked.push_back(db::get<int>(row, "ordinal"));
+                first_open = std::min(first_open, db::get<int>(row, "ordinal"));
             }
-            else if (db::get<bool>(r, "gone"))
-                settled(r, "gone", b.bot_blocked_count);
-            else if (state == message_state::dropped && b.state == broadcast_state::stopping)
-                settled(r, "withdrawn", b.withdrawn_count);
+            else if (db::get<bool>(row, "gone"))
+                settled(row, "gone", broadcast.bot_blocked_count);
+            else if (state == message_state::dropped && broadcast.state == broadcast_state::stopping)
+                settled(row, "withdrawn", broadcast.withdrawn_count);
             else
-                settled(r, "failed", b.failed_count);
+                settled(row, "failed", broadcast.failed_count);
             break;
         }
     }
-    b.all_settled = first_open - 1;
+    broadcast.all_settled = first_open - 1;
     if (!positions.empty())
-        tx.exec(update_recipient_outcomes, b.id, positions, outcomes);
+        tx.exec(update_recipient_outcomes, broadcast.id, positions, outcomes);
     return out;
 }
 
@@ -316,11 +322,12 @@ std::string broadcast_message_key(const base::uuid& id, std::int64_t chat_id)
     return "broadcast/" + base::to_string(id) + "/" + std::to_string(chat_id);
 }
 
-void save_broadcast(db::transaction& tx, const broadcast& b)
+void save_broadcast(db::transaction& tx, const broadcast& broadcast)
 {
-    tx.exec(update_progress, b.id, b.state, b.queued_count, b.all_settled, b.sent_count, b.bot_blocked_count,
-        b.opted_out_count, b.failed_count, b.withdrawn_count, b.recipient_count, b.sent_by_email_count,
-        b.over_daily_limit_count);
+    tx.exec(update_progress, broadcast.id, broadcast.state, broadcast.queued_count, broadcast.all_settled,
+        broadcast.sent_count, broadcast.bot_blocked_count, broadcast.opted_out_count, broadcast.failed_count,
+        broadcast.withdrawn_count, broadcast.recipient_count, broadcast.sent_by_email_count,
+        broadcast.over_daily_limit_count);
 }
 
 std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool at_once)

@@ -78,7 +78,7 @@ inline constexpr const char* broadcasts_topic = "telegram.broadcasts"; // transa
 
 // Stores a draft, and deletes the author's drafts that are older than a day. If the id is a draft's already, only
 // `is_offer` changes; if it is a sent broadcast's, nothing does.
-void save_broadcast_draft(db::transaction& tx, const broadcast& b);
+void save_broadcast_draft(db::transaction& tx, const broadcast& broadcast);
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id);
 // Scheduled ones first, then newest first; drafts are left out. `courses`: only broadcasts that concern no other course,
 // and for whose audience `reader` has the rights.
@@ -90,11 +90,11 @@ bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, con
 
 // Accepts or schedules a draft. Returns false and changes nothing if the broadcast is no longer a draft, because a button can be
 // pressed twice. Starts and stops are written to the audit log, but for the starts of automated messages.
-bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b);
+bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast);
 // Messages that no sender has claimed are dropped in the same transaction.
-void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b);
+void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast);
 // Also drops messages that returned to their queue since the stop, after a rate limit or an outage.
-void cancel_queued_messages(db::transaction& tx, const broadcast& b);
+void cancel_queued_messages(db::transaction& tx, const broadcast& broadcast);
 
 // For the broadcaster. Accepts the scheduled broadcasts that are due, in the same statement.
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx);
@@ -111,14 +111,14 @@ struct queue_status
     std::vector<std::int64_t>
         blocked; // the positions of recipients who have blocked the bot: they need another transport
 };
-// Adds to `b` the outcomes of its messages since the last call.
-queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b);
+// Adds to `broadcast` the outcomes of its messages since the last call.
+queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcast);
 
 std::string broadcast_message_key(const base::uuid& id, std::int64_t chat_id);
 inline constexpr std::string_view broadcast_kind = "broadcast"; // of an email in the mail queue
 
 // Stores the broadcast's state and progress.
-void save_broadcast(db::transaction& tx, const broadcast& b);
+void save_broadcast(db::transaction& tx, const broadcast& broadcast);
 // Counts a progress report to the author and returns its number; nullopt if the last report was too recent.
 std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool at_once);
 

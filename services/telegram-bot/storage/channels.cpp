@@ -103,12 +103,12 @@ constexpr db::statement select_admitted_member{"telegram.select_admitted_member"
 constexpr db::statement select_proved_telegram{"telegram.select_proved_telegram",
     "select from accounts.v_students where user_id = $1 and telegram_id is not null"};
 
-std::optional<std::vector<std::string>> permission_names(const membership& m)
+std::optional<std::vector<std::string>> permission_names(const membership& member)
 {
-    if (!m.is_admin)
+    if (!member.is_admin)
         return std::nullopt;
-    std::vector<std::string> out{
-        m.can_post ? "post" : "", m.can_invite ? "invite" : "", m.can_restrict ? "restrict" : ""};
+    std::vector<std::string> out{member.can_post ? "post" : "", member.can_invite ? "invite" : "",
+        member.can_restrict ? "restrict" : ""};
     std::erase(out, "");
     return out;
 }
@@ -127,31 +127,33 @@ void audit_channel(db::transaction& tx, const site::actor& by, std::string_view 
         "course/" + std::to_string(course_id) + "/channel/" + base::to_string(channel_id), before, after);
 }
 
-std::int64_t require_channel_course(const channel_view& c)
+std::int64_t require_channel_course(const channel_view& channel)
 {
-    if (!c.course_id)
+    if (!channel.course_id)
         throw site::validation_error("course_id", texts::say("Select a course for this channel first."));
-    return *c.course_id;
+    return *channel.course_id;
 }
 
 } // namespace
 
 std::optional<channel_change> record_bot_membership(
-    db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& u)
+    db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& update)
 {
-    const auto noted = tx.exec(call_record_bot_membership, app.name, u.chat_id, u.chat.is_channel,
-        u.chat.title, u.chat.username, permission_names(u.member), u.from.id, app.courses, bots);
+    const auto noted = tx.exec(call_record_bot_membership, app.name, update.chat_id, update.chat.is_channel,
+        update.chat.title, update.chat.username, permission_names(update.member), update.from.id, app.courses,
+        bots);
     const auto what = db::get_optional<channel_change_kind>(noted[0], "what");
-    auto out = what ? db::read_first<channel_change>(tx.exec(select_channel_change, u.chat_id, u.from.id))
-                    : std::nullopt;
+    auto out =
+        what ? db::read_first<channel_change>(tx.exec(select_channel_change, update.chat_id, update.from.id))
+             : std::nullopt;
     if (!out)
         return out;
     out->what = *what;
     if (out->what == channel_change_kind::connected) {
         site::actor by;
         by.who = "user/" + base::to_string(out->user_id);
-        audit_channel(
-            tx, by, "channel.connect", *out->course_id, out->channel_id, nullptr, {{"title", u.chat.title}});
+        audit_channel(tx, by, "channel.connect", *out->course_id, out->channel_id, nullptr,
+            {{"title", update.chat.title}});
     }
     return out;
 }
@@ -166,9 +168,9 @@ std::vector<channel_check> claim_channel_checks(db::transaction& tx, const std::
     return db::read_all<channel_check>(tx.exec(update_channel_checks, only));
 }
 
-void finish_channel_check(db::transaction& tx, const channel_check& c, const membership& found)
+void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& found)
 {
-    tx.exec(update_checked_rights, c.channel_id, c.checked_at, permission_names(found));
+    tx.exec(update_checked_rights, check.channel_id, check.checked_at, permission_names(found));
 }
 
 void purge_unused_channels(db::transaction& tx)
@@ -200,14 +202,14 @@ channel_view lock_editable_channel(
 }
 
 base::uuid connect_channel_to_course(
-    db::transaction& tx, const site::actor& by, const channel_view& c, std::int64_t course_id)
+    db::transaction& tx, const site::actor& by, const channel_view& channel, std::int64_t course_id)
 {
-    if (c.course_id == course_id)
-        return c.channel_id;
-    if (c.course_id)
+    if (channel.course_id == course_id)
+        return channel.channel_id;
+    if (channel.course_id)
         throw site::validation_error(
             "course_id", texts::say("This channel is already connected to a course. Disconnect it first."));
-    auto id = c.channel_id;
+    auto id = channel.channel_id;
     const auto row = tx.exec(lock_channel_row, id)[0];
     if (const auto former = db::get_optional<std::int64_t>(row, "course_id")) {
         if (db::get<std::int64_t>(row, "buyers") > 0)
@@ -215,22 +217,22 @@ base::uuid connect_channel_to_course(
                 texts::say(
                     "This channel has buyers in another course. The author of that course must disconnect it "
                     "first."));
-        audit_channel(tx, by, "channel.disconnect", *former, id, {{"title", c.title}}, nullptr);
+        audit_channel(tx, by, "channel.disconnect", *former, id, {{"title", channel.title}}, nullptr);
         id = db::get<base::uuid>(tx.exec(renew_channel_row, id)[0], "channel_id");
     }
     if (tx.exec(update_channel_course, id, course_id).affected_rows() == 0)
         throw site::validation_error(
             "course_id", texts::say("This course already has 50 channels. Disconnect one first."));
-    audit_channel(tx, by, "channel.connect", course_id, id, nullptr, {{"title", c.title}});
+    audit_channel(tx, by, "channel.connect", course_id, id, nullptr, {{"title", channel.title}});
     return id;
 }
 
 void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
-    const channel_view& c, bool is_included_with_course, const std::vector<base::uuid>& show_ids)
+    const channel_view& channel, bool is_included_with_course, const std::vector<base::uuid>& show_ids)
 {
-    const auto course_id = require_channel_course(c);
-    const auto shows = shows_for_channel(tx, c);
-    bool gives_more = is_included_with_course && !c.is_included_with_course;
+    const auto course_id = require_channel_course(channel);
+    const auto shows = shows_for_channel(tx, channel);
+    bool gives_more = is_included_with_course && !channel.is_included_with_course;
     for (const auto& id : show_ids) {
         const auto found = std::ranges::find(shows, id, &channel_show::show_id);
         if (found == shows.end())
@@ -238,35 +240,37 @@ void set_channel_access(db::transaction& tx, const site::actor& by, const site::
                 texts::say("Select upcoming events from the course this channel is connected to."));
         gives_more = gives_more || !found->is_ticked;
     }
-    if (gives_more && c.username)
+    if (gives_more && channel.username)
         throw site::validation_error(is_included_with_course ? "is_included_with_course" : "show_ids",
             texts::say("Anyone can join a public channel, so access cannot be sold or granted."));
     // This holds for an unsold channel, too: a member could take it off sale for a moment.
     if (gives_more)
         site::require_free_access(who, course_id,
-            is_included_with_course && !c.is_included_with_course ? "is_included_with_course" : "show_ids");
-    tx.exec(update_channel_access, c.channel_id, is_included_with_course, show_ids);
-    audit_channel(tx, by, "channel.change_access", course_id, c.channel_id,
-        {{"is_included_with_course", c.is_included_with_course}, {"show_ids", c.show_ids}},
+            is_included_with_course && !channel.is_included_with_course ? "is_included_with_course"
+                                                                        : "show_ids");
+    tx.exec(update_channel_access, channel.channel_id, is_included_with_course, show_ids);
+    audit_channel(tx, by, "channel.change_access", course_id, channel.channel_id,
+        {{"is_included_with_course", channel.is_included_with_course}, {"show_ids", channel.show_ids}},
         {{"is_included_with_course", is_included_with_course}, {"show_ids", site::json_of(show_ids)}});
 }
 
 void disconnect_channel(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c)
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& channel)
 {
-    const auto course_id = require_channel_course(c);
-    if (c.buyers > 0 && c.bot_status == channel_bot_status::administrator)
+    const auto course_id = require_channel_course(channel);
+    if (channel.buyers > 0 && channel.bot_status == channel_bot_status::administrator)
         throw site::validation_error(
             "channel_id", texts::say("This channel has paying members and cannot be disconnected."));
-    if (!tx.exec(select_admitted_member, c.channel_id).empty()) // nobody would ever remove them
+    if (!tx.exec(select_admitted_member, channel.channel_id).empty()) // nobody would ever remove them
         site::require_free_access(who, course_id, "channel_id");
-    tx.exec(renew_channel_row, c.channel_id);
-    audit_channel(tx, by, "channel.disconnect", course_id, c.channel_id, {{"title", c.title}}, nullptr);
+    tx.exec(renew_channel_row, channel.channel_id);
+    audit_channel(
+        tx, by, "channel.disconnect", course_id, channel.channel_id, {{"title", channel.title}}, nullptr);
 }
 
-std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& c)
+std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& channel)
 {
-    return db::read_all<channel_show>(tx.exec(select_channel_shows, c.channel_id, c.course_id));
+    return db::read_all<channel_show>(tx.exec(select_channel_shows, channel.channel_id, channel.course_id));
 }
 
 bool is_channel_on_sale(db::transaction& tx, const base::uuid& channel_id)

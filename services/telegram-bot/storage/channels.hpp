@@ -76,7 +76,7 @@ struct channel_change
 // Stores a change of the bot's own membership in a channel or group. `bots` are the names of all bots. Returns what to
 // report to the person who made the change; outsiders get no message.
 std::optional<channel_change> record_bot_membership(
-    db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& u);
+    db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& update);
 // Stores a known chat's title and public name.
 void update_channel_info(db::transaction& tx, std::int64_t chat_id, const chat_info& chat);
 
@@ -92,7 +92,7 @@ struct channel_check
 // left.
 std::vector<channel_check> claim_channel_checks(db::transaction& tx, const std::optional<base::uuid>& only);
 // Stores Telegram's response, unless an update has come since the claim.
-void finish_channel_check(db::transaction& tx, const channel_check& c, const membership& found);
+void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& found);
 // Deletes the chats that have had no course for 30 days, and the Telegram ids of adders whose accounts have ended.
 void purge_unused_channels(db::transaction& tx);
 
@@ -114,13 +114,13 @@ channel_view lock_editable_channel(
 // Gives a channel without a course to `course_id`; the caller has checked permission for that course. Returns the
 // channel's id, which is new if another course had the channel.
 base::uuid connect_channel_to_course(
-    db::transaction& tx, const site::actor& by, const channel_view& c, std::int64_t course_id);
+    db::transaction& tx, const site::actor& by, const channel_view& channel, std::int64_t course_id);
 // Replaces who gets the channel without buying it.
 void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
-    const channel_view& c, bool is_included_with_course, const std::vector<base::uuid>& show_ids);
+    const channel_view& channel, bool is_included_with_course, const std::vector<base::uuid>& show_ids);
 // Disconnects the channel from its course. No member is removed.
 void disconnect_channel(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c);
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& channel);
 
 struct channel_show
 {
@@ -133,7 +133,7 @@ struct channel_show
 };
 
 // The shows that give the channel, and the course's coming shows; by their start.
-std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& c);
+std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& channel);
 
 // Whether a product that is on sale holds the channel.
 bool is_channel_on_sale(db::transaction& tx, const base::uuid& channel_id);

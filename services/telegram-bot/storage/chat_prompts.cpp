@@ -22,10 +22,11 @@ constexpr db::statement delete_question{
 
 } // namespace
 
-void save_prompt(db::transaction& tx, const chat_prompt& d)
+void save_prompt(db::transaction& tx, const chat_prompt& prompt)
 {
     const auto seconds = std::chrono::seconds(prompt_lifetime).count();
-    tx.exec(upsert_question, d.bot, d.chat_id, d.telegram_id, d.step, d.data, seconds);
+    tx.exec(
+        upsert_question, prompt.bot, prompt.chat_id, prompt.telegram_id, prompt.step, prompt.data, seconds);
 }
 
 std::optional<chat_prompt> find_active_prompt(

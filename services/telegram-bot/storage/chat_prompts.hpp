@@ -22,7 +22,7 @@ struct chat_prompt
 
 inline constexpr std::chrono::minutes prompt_lifetime{30};
 
-void save_prompt(db::transaction& tx, const chat_prompt& d);
+void save_prompt(db::transaction& tx, const chat_prompt& prompt);
 std::optional<chat_prompt> find_active_prompt(
     db::transaction& tx, const std::string& bot, std::int64_t chat_id);
 void clear_prompt(db::transaction& tx, const std::string& bot, std::int64_t chat_id);

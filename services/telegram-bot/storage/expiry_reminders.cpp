@@ -65,19 +65,19 @@ expiry_reminder_page find_due_expiry_reminders(db::transaction& tx, const std::o
     if (db::get<int>(page[0], "n") == 0)
         return out;
     const auto last = *base::parse_uuid(db::get<std::string>(page[0], "last"));
-    for (const auto& r : tx.exec(select_unnotified_expiries, after, last)) {
-        auto& c = out.reminders.emplace_back(db::read<expiry_reminder>(r));
-        c.closes_at = db::get<base::time_point>(r, "access_until");
-        c.has_telegram_failed = db::get_optional<bool>(r, "tried").value_or(false);
+    for (const auto& row : tx.exec(select_unnotified_expiries, after, last)) {
+        auto& c = out.reminders.emplace_back(db::read<expiry_reminder>(row));
+        c.closes_at = db::get<base::time_point>(row, "access_until");
+        c.has_telegram_failed = db::get_optional<bool>(row, "tried").value_or(false);
     }
     if (db::get<int>(page[0], "n") == accounts_per_page)
         out.last = last;
     return out;
 }
 
-void record_unreachable(db::transaction& tx, const expiry_reminder& c)
+void record_unreachable(db::transaction& tx, const expiry_reminder& reminder)
 {
-    tx.exec(insert_unreachable, c.notification_id, c.user_id);
+    tx.exec(insert_unreachable, reminder.notification_id, reminder.user_id);
 }
 
 } // namespace coursegate::telegram_bot

@@ -34,6 +34,6 @@ struct expiry_reminder_page
 expiry_reminder_page find_due_expiry_reminders(db::transaction& tx, const std::optional<base::uuid>& after);
 
 // Records that no channel reaches the person, so that the reminder is not found again.
-void record_unreachable(db::transaction& tx, const expiry_reminder& c);
+void record_unreachable(db::transaction& tx, const expiry_reminder& reminder);
 
 } // namespace coursegate::telegram_bot

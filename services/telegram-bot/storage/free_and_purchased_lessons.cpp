@@ -23,11 +23,11 @@ std::vector<free_lesson> read_free_lessons(db::transaction& tx)
     return db::read_all<free_lesson>(tx.exec(select_free_lessons));
 }
 
-bool is_unlocked_by_purchase(db::transaction& tx, const events::grant_issued& e)
+bool is_unlocked_by_purchase(db::transaction& tx, const events::grant_issued& event)
 {
-    return e.cause != "manual" &&
-           !tx.exec(select_with_purchase, e.user_id, e.course_id, e.lesson_id, e.queued_at, e.seen_at)
-                .empty();
+    return event.cause != "manual" && !tx.exec(select_with_purchase, event.user_id, event.course_id,
+                                             event.lesson_id, event.queued_at, event.seen_at)
+                                           .empty();
 }
 
 } // namespace coursegate::telegram_bot

@@ -84,13 +84,13 @@ constexpr db::statement update_reply_target{"telegram.update_reply_target", R"(
 std::vector<staff_chat> staff_chats_from_rows(const pqxx::result& rows)
 {
     std::vector<staff_chat> out;
-    for (const auto& r : rows) {
-        staff_chat c;
-        c.bot = db::get<std::string>(r, "bot");
-        c.chat_id = db::get<std::int64_t>(r, "chat_id");
-        c.locale.language = db::get<std::string>(r, "locale");
-        c.locale.time_zone = db::get<std::string>(r, "time_zone");
-        out.push_back(std::move(c));
+    for (const auto& row : rows) {
+        staff_chat chat;
+        chat.bot = db::get<std::string>(row, "bot");
+        chat.chat_id = db::get<std::int64_t>(row, "chat_id");
+        chat.locale.language = db::get<std::string>(row, "locale");
+        chat.locale.time_zone = db::get<std::string>(row, "time_zone");
+        out.push_back(std::move(chat));
     }
     return out;
 }
@@ -101,12 +101,13 @@ void sync_incidents(db::transaction& tx, const std::vector<faults::fault>& now)
 {
     std::vector<std::int64_t> courses, people;
     std::vector<std::string> kinds, details;
-    for (const auto& f : now) {
-        courses.push_back(f.course_id.value_or(0));
-        kinds.push_back(f.kind->name);
-        details.push_back(std::to_string(f.n) + " " + in_english(f.reasons) + " " + f.detail);
-        people.push_back(f.people);
-        if (const auto titles = f.lesson_titles(); f.is_critical() && !titles.empty())
+    for (const auto& problem : now) {
+        courses.push_back(problem.course_id.value_or(0));
+        kinds.push_back(problem.kind->name);
+        details.push_back(
+            std::to_string(problem.n) + " " + in_english(problem.reasons) + " " + problem.detail);
+        people.push_back(problem.people);
+        if (const auto titles = problem.lesson_titles(); problem.is_critical() && !titles.empty())
             tx.exec(end_outgrown, courses.back(), kinds.back(), titles);
     }
     tx.exec(upsert_active, courses, kinds, details, people);
@@ -145,9 +146,9 @@ std::vector<email_recipient> staff_without_chat(
     return db::read_all<email_recipient>(tx.exec(select_chatless, course_id, with_operators));
 }
 
-void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& c)
+void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& chat)
 {
-    tx.exec(insert_chat, incident_id, c.bot, c.chat_id);
+    tx.exec(insert_chat, incident_id, chat.bot, chat.chat_id);
 }
 
 std::vector<staff_chat> chats_of_incident(db::transaction& tx, std::int64_t incident_id)

@@ -56,7 +56,7 @@ struct email_recipient
 // The course's authors, and optionally ops and admins, who have no such chat. They get an email.
 std::vector<email_recipient> staff_without_chat(
     db::transaction& tx, std::optional<std::int64_t> course_id, bool with_operators);
-void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& c);
+void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& chat);
 std::vector<staff_chat> chats_of_incident(db::transaction& tx, std::int64_t incident_id);
 
 // Makes the waiting message `key` a reply to the message `first`. If `first` was never sent, `key` stays an

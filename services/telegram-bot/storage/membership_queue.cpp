@@ -83,25 +83,25 @@ constexpr db::statement delete_retained_bans{"telegram.delete_retained_bans", R"
 
 } // namespace
 
-void record_join_request(db::transaction& tx, const std::string& bot, const update& u)
+void record_join_request(db::transaction& tx, const std::string& bot, const update& update)
 {
-    const auto& p = u.from;
-    tx.exec(upsert_join_request, bot, u.chat_id, p.id, p.first_name + " " + p.last_name, p.username,
-        p.language_code, u.invite_link);
+    const auto& p = update.from;
+    tx.exec(upsert_join_request, bot, update.chat_id, p.id, p.first_name + " " + p.last_name, p.username,
+        p.language_code, update.invite_link);
     tx.wake_after_commit(members_topic);
 }
 
-void record_membership(db::transaction& tx, const std::string& bot, const update& u, bool is_own)
+void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_own)
 {
-    const auto& p = u.member.who;
-    const auto status = u.member.is_admin    ? member_status::manager
-                        : u.member.is_inside ? member_status::inside
-                                             : member_status::left;
+    const auto& user = update.member.who;
+    const auto status = update.member.is_admin    ? member_status::manager
+                        : update.member.is_inside ? member_status::inside
+                                                  : member_status::left;
     if (!is_own)
-        tx.exec(upsert_membership, bot, u.chat_id, p.id, p.first_name + " " + p.last_name, p.username,
-            p.language_code, status);
-    else if (u.member.is_inside)
-        tx.exec(update_late_approval, bot, u.chat_id, p.id);
+        tx.exec(upsert_membership, bot, update.chat_id, user.id, user.first_name + " " + user.last_name,
+            user.username, user.language_code, status);
+    else if (update.member.is_inside)
+        tx.exec(update_late_approval, bot, update.chat_id, user.id);
     tx.wake_after_commit(members_topic);
 }
 
@@ -123,20 +123,20 @@ std::vector<member_step> claim_member_steps(
 }
 
 void record_member_step_result(
-    db::transaction& tx, const member_step& s, const member_call_result& call_result)
+    db::transaction& tx, const member_step& step, const member_call_result& call_result)
 {
-    if (s.telegram_id == 0)
-        tx.exec(select_end_channel_call, s.channel_id, s.step, call_result.result, call_result.refusal);
+    if (step.telegram_id == 0)
+        tx.exec(select_end_channel_call, step.channel_id, step.step, call_result.result, call_result.refusal);
     else
-        tx.exec(select_end_member_call, s.channel_id, s.telegram_id, s.claim, s.step, call_result.result,
-            call_result.refusal);
+        tx.exec(select_end_member_call, step.channel_id, step.telegram_id, step.claim, step.step,
+            call_result.result, call_result.refusal);
     if (call_result.retry_after.count() > 0)
-        tx.exec(upsert_member_pause, s.bot, call_result.retry_after.count());
+        tx.exec(upsert_member_pause, step.bot, call_result.retry_after.count());
 }
 
-member_details load_member_details(db::transaction& tx, const member_step& s)
+member_details load_member_details(db::transaction& tx, const member_step& step)
 {
-    return db::read<member_details>(tx.exec(select_member_details, s.channel_id, s.telegram_id)[0]);
+    return db::read<member_details>(tx.exec(select_member_details, step.channel_id, step.telegram_id)[0]);
 }
 
 } // namespace coursegate::telegram_bot

@@ -19,9 +19,9 @@ namespace coursegate::telegram_bot {
 inline const std::string members_topic = "telegram.members";
 
 // Both change nothing for a chat that is not one of this bot's channels.
-void record_join_request(db::transaction& tx, const std::string& bot, const update& u);
+void record_join_request(db::transaction& tx, const std::string& bot, const update& update);
 // `is_own`: the bot itself has made the change.
-void record_membership(db::transaction& tx, const std::string& bot, const update& u, bool is_own);
+void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_own);
 
 // Compares the members of the channels that are due with their rights, for about a second. True: more may be due.
 bool reconcile_channel_members(db::transaction& tx);
@@ -52,7 +52,7 @@ struct member_call_result
     std::chrono::seconds retry_after{0};  // pauses all of the bot's calls about members
 };
 void record_member_step_result(
-    db::transaction& tx, const member_step& s, const member_call_result& call_result);
+    db::transaction& tx, const member_step& step, const member_call_result& call_result);
 
 // What a message to the step's person needs.
 struct member_details
@@ -65,6 +65,6 @@ struct member_details
     std::optional<std::string> show_path{}; // of the event that gave the channel with a ticket that is gone
     std::string language_code;              // Telegram's
 };
-member_details load_member_details(db::transaction& tx, const member_step& s);
+member_details load_member_details(db::transaction& tx, const member_step& step);
 
 } // namespace coursegate::telegram_bot

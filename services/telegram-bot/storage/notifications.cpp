@@ -132,19 +132,19 @@ std::vector<notification_delays> publish_sent_events(
 {
     std::vector<notification_delays> out;
     std::vector<events::envelope> all;
-    for (const auto& r : tx.exec(select_delivered, notifications)) {
-        events::notification_sent e;
-        e.notification_id = get<base::uuid>(r, "notification_id");
-        e.user_id = get<base::uuid>(r, "user_id");
-        e.channel = get<std::string>(r, "channel");
-        e.course_id = get<std::int64_t>(r, "course_id");
-        e.lesson_ids = get<std::vector<std::int64_t>>(r, "lesson_ids");
-        e.notified_at = get<base::time_point>(r, "notified_at");
-        all.push_back(events::wrap("telegram-bot", e));
+    for (const auto& row : tx.exec(select_delivered, notifications)) {
+        events::notification_sent event;
+        event.notification_id = get<base::uuid>(row, "notification_id");
+        event.user_id = get<base::uuid>(row, "user_id");
+        event.channel = get<std::string>(row, "channel");
+        event.course_id = get<std::int64_t>(row, "course_id");
+        event.lesson_ids = get<std::vector<std::int64_t>>(row, "lesson_ids");
+        event.notified_at = get<base::time_point>(row, "notified_at");
+        all.push_back(events::wrap("telegram-bot", event));
         auto& delivered = out.emplace_back();
-        delivered.channel = e.channel;
+        delivered.channel = event.channel;
         for (const auto d :
-            get_optional<std::vector<std::int64_t>>(r, "delays").value_or(std::vector<std::int64_t>()))
+            get_optional<std::vector<std::int64_t>>(row, "delays").value_or(std::vector<std::int64_t>()))
             delivered.delays.emplace_back(d);
     }
     if (!all.empty())
@@ -176,10 +176,12 @@ const db::due_condition subscriber_is_scheduled{std::chrono::seconds(2),
 const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
     "exists (select from telegram.notifications where channel = 'telegram' and state = 'waiting')"};
 
-void record_unlock(db::transaction& tx, const new_unlock& o)
+void record_unlock(db::transaction& tx, const new_unlock& unlock)
 {
-    wake_subscriber(tx, o.user_id, !o.is_backfill && !o.is_bulk, o.is_backfill ? summary_delay : batch_delay);
-    tx.exec(upsert_unlock, o.user_id, o.course_id, o.lesson_id, o.is_backfill, o.confirmed_at);
+    wake_subscriber(tx, unlock.user_id, !unlock.is_backfill && !unlock.is_bulk,
+        unlock.is_backfill ? summary_delay : batch_delay);
+    tx.exec(upsert_unlock, unlock.user_id, unlock.course_id, unlock.lesson_id, unlock.is_backfill,
+        unlock.confirmed_at);
 }
 
 void wake_subscriber(
@@ -204,18 +206,18 @@ subscriber load_subscriber(db::transaction& tx, const base::uuid& user_id)
 {
     subscriber out;
     out.user_id = user_id;
-    for (const auto& r : tx.exec(select_settings, user_id)) {
+    for (const auto& row : tx.exec(select_settings, user_id)) {
         out.has_account = true;
-        out.now = get<base::time_point>(r, "now");
-        out.locale = {get<std::string>(r, "locale"), get<std::string>(r, "time_zone")};
-        out.telegram_id = get<std::int64_t>(r, "telegram_id");
-        out.by_telegram = get<bool>(r, "by_telegram");
-        out.by_email = get<bool>(r, "by_email");
-        out.has_email = get<bool>(r, "has_email");
-        out.muted_topics = get<std::vector<std::string>>(r, "muted_topics");
-        if (const auto from = get_optional<int>(r, "quiet_from"))
+        out.now = get<base::time_point>(row, "now");
+        out.locale = {get<std::string>(row, "locale"), get<std::string>(row, "time_zone")};
+        out.telegram_id = get<std::int64_t>(row, "telegram_id");
+        out.by_telegram = get<bool>(row, "by_telegram");
+        out.by_email = get<bool>(row, "by_email");
+        out.has_email = get<bool>(row, "has_email");
+        out.muted_topics = get<std::vector<std::string>>(row, "muted_topics");
+        if (const auto from = get_optional<int>(row, "quiet_from"))
             out.quiet_from = std::chrono::minutes(*from);
-        if (const auto to = get_optional<int>(r, "quiet_to"))
+        if (const auto to = get_optional<int>(row, "quiet_to"))
             out.quiet_to = std::chrono::minutes(*to);
     }
     return out;
@@ -235,9 +237,9 @@ std::vector<lesson_unlock> list_pending_unlocks(db::transaction& tx, const base:
 }
 
 void drop_unlock(
-    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& o, const std::string& why)
+    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& why)
 {
-    tx.exec(update_dropped, user_id, o.course_id, o.lesson_id, why);
+    tx.exec(update_dropped, user_id, unlock.course_id, unlock.lesson_id, why);
 }
 
 void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, std::optional<base::time_point> at,
@@ -260,26 +262,28 @@ std::string notification_message_key(const base::uuid& notification_id)
     return "notice/" + base::to_string(notification_id);
 }
 
-bool save_notification(db::transaction& tx, const new_notification& n)
+bool save_notification(db::transaction& tx, const new_notification& notification)
 {
     std::vector<std::int64_t> courses, lessons;
-    for (const auto& o : n.unlocks) {
+    for (const auto& o : notification.unlocks) {
         courses.push_back(o.course_id);
         lessons.push_back(o.lesson_id);
     }
-    if (tx.exec(insert_notification, n.id, n.user_id, n.bot, n.is_urgent, n.until).affected_rows() == 0)
+    if (tx.exec(insert_notification, notification.id, notification.user_id, notification.bot,
+              notification.is_urgent, notification.until)
+            .affected_rows() == 0)
         return false;
-    if (!n.unlocks.empty())
-        tx.exec(update_notified_unlocks, n.id, n.user_id, courses, lessons);
-    if (n.bot.empty()) {
+    if (!notification.unlocks.empty())
+        tx.exec(update_notified_unlocks, notification.id, notification.user_id, courses, lessons);
+    if (notification.bot.empty()) {
         mail::queued_email email;
-        email.id = n.id;
+        email.id = notification.id;
         email.kind = "notice";
-        email.user_id = n.user_id;
-        email.language = n.language;
-        email.subject = n.subject;
-        email.text = n.text;
-        email.until = n.until;
+        email.user_id = notification.user_id;
+        email.language = notification.language;
+        email.subject = notification.subject;
+        email.text = notification.text;
+        email.until = notification.until;
         mail::enqueue(tx, email);
     }
     return true;
@@ -289,16 +293,16 @@ delivery_results collect_delivery_results(db::transaction& tx)
 {
     delivery_results out;
     std::vector<base::uuid> delivered, not_taken, refused, listeners;
-    for (const auto& r : tx.exec(update_settled)) {
+    for (const auto& row : tx.exec(update_settled)) {
         ++out.count;
-        const auto id = get<base::uuid>(r, "notification_id");
-        if (get<notification_state>(r, "state") == notification_state::sent) {
+        const auto id = get<base::uuid>(row, "notification_id");
+        if (get<notification_state>(row, "state") == notification_state::sent) {
             delivered.push_back(id);
             continue;
         }
         not_taken.push_back(id);
-        listeners.push_back(get<base::uuid>(r, "user_id"));
-        if (!get<bool>(r, "chat_is_gone"))
+        listeners.push_back(get<base::uuid>(row, "user_id"));
+        if (!get<bool>(row, "chat_is_gone"))
             refused.push_back(id);
     }
     if (!delivered.empty()) {

@@ -36,7 +36,7 @@ struct new_unlock
     bool is_bulk = false; // no new pass or person caused it, so a whole cohort may get it at once
 };
 // Idempotent: a repeat is the same unlock, and only makes its subscriber due again.
-void record_unlock(db::transaction& tx, const new_unlock& o);
+void record_unlock(db::transaction& tx, const new_unlock& unlock);
 // Makes the person's subscriber due, after `pause` at the latest.
 void wake_subscriber(
     db::transaction& tx, const base::uuid& user_id, bool is_urgent, std::chrono::milliseconds pause);
@@ -70,7 +70,7 @@ std::optional<std::chrono::microseconds> time_until_next_subscriber(db::transact
 
 std::vector<lesson_unlock> list_pending_unlocks(db::transaction& tx, const base::uuid& user_id);
 void drop_unlock(
-    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& o, const std::string& why);
+    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& why);
 // Sets when the subscriber is due next. `notified`: this transaction creates a notification.
 void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, std::optional<base::time_point> at,
     bool is_urgent, bool notified);
@@ -96,7 +96,7 @@ struct new_notification
 };
 std::string notification_message_key(const base::uuid& notification_id);
 // False: the notification already exists, and nothing changes.
-bool save_notification(db::transaction& tx, const new_notification& n);
+bool save_notification(db::transaction& tx, const new_notification& notification);
 
 // The delays from a lesson's unlock to its notification, without backfill.
 struct notification_delays

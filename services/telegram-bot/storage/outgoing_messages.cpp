@@ -50,62 +50,62 @@ constexpr db::statement update_until{"telegram.update_until",
 // The placeholder for the URL in the body. No user text can match it as a JSON value, including the quotes.
 const std::string placeholder_url = "https://sealed.invalid/";
 
-std::string* find_secret_url(message& m)
+std::string* find_secret_url(message& message)
 {
-    if (!m.qr_code.empty())
-        return &m.qr_code;
-    for (auto& row : m.rows)
+    if (!message.qr_code.empty())
+        return &message.qr_code;
+    for (auto& row : message.rows)
         for (auto& b : row)
             if (b.action == button::kind::secret)
                 return &b.value;
     return nullptr;
 }
 
-nlohmann::json button_json(const button& b)
+nlohmann::json button_json(const button& button)
 {
-    switch (b.action) {
+    switch (button.action) {
     case button::kind::callback:
-        if (b.value.empty() || b.value.size() > max_callback_bytes)
-            throw std::invalid_argument("button callback data must be 1 to 64 bytes: '" + b.value + "'");
-        return {{"text", b.text}, {"callback_data", b.value}};
+        if (button.value.empty() || button.value.size() > max_callback_bytes)
+            throw std::invalid_argument("button callback data must be 1 to 64 bytes: '" + button.value + "'");
+        return {{"text", button.text}, {"callback_data", button.value}};
     case button::kind::secret:
-        if (b.value != placeholder_url)
+        if (button.value != placeholder_url)
             throw std::logic_error("sign-in links must be encrypted before they are stored");
-        return {{"text", b.text}, {"url", b.value}};
+        return {{"text", button.text}, {"url", button.value}};
     case button::kind::link:
-        return {{"text", b.text}, {"url", b.value}};
+        return {{"text", button.text}, {"url", button.value}};
     case button::kind::web_app:
-        return {{"text", b.text}, {"web_app", {{"url", b.value}}}};
+        return {{"text", button.text}, {"web_app", {{"url", button.value}}}};
     case button::kind::contact:
         break;
     }
-    return {{"text", b.text}, {"request_contact", true}};
+    return {{"text", button.text}, {"request_contact", true}};
 }
 
-bool has_contact_button(const message& m)
+bool has_contact_button(const message& message)
 {
-    return std::ranges::any_of(m.rows, [](const auto& row) {
+    return std::ranges::any_of(message.rows, [](const auto& row) {
         return std::ranges::any_of(row, [](const button& b) { return b.action == button::kind::contact; });
     });
 }
 
 // The parameters that a new message and a changed one have in common.
-std::string to_json(const message& m)
+std::string to_json(const message& message)
 {
-    nlohmann::json out{{"text", truncate_html(m.html, max_message_length)}, {"parse_mode", "HTML"},
+    nlohmann::json out{{"text", truncate_html(message.html, max_message_length)}, {"parse_mode", "HTML"},
         {"link_preview_options", {{"is_disabled", true}}}};
-    if (!m.preview_url.empty())
+    if (!message.preview_url.empty())
         out["link_preview_options"] = {
-            {"url", m.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
-    if (!m.qr_code.empty() && m.qr_code != placeholder_url)
+            {"url", message.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
+    if (!message.qr_code.empty() && message.qr_code != placeholder_url)
         throw std::logic_error("QR codes must be encrypted before they are stored");
-    if (!m.qr_code.empty()) // parse_qr_image() reads it
-        out["qr_code"] = m.qr_code;
-    if (m.is_silent)
+    if (!message.qr_code.empty()) // parse_qr_image() reads it
+        out["qr_code"] = message.qr_code;
+    if (message.is_silent)
         out["disable_notification"] = true;
     auto rows = nlohmann::json::array();
-    const bool is_keyboard = has_contact_button(m);
-    for (const auto& row : m.rows) {
+    const bool is_keyboard = has_contact_button(message);
+    for (const auto& row : message.rows) {
         auto line = nlohmann::json::array();
         for (const auto& b : row)
             if (!is_keyboard || b.action == button::kind::contact)
@@ -131,13 +131,14 @@ std::optional<std::string> decrypt_secret(
 
 } // namespace
 
-void encrypt_message_secret(new_message& m, const base::keyring* keys)
+void encrypt_message_secret(new_message& outgoing, const base::keyring* keys)
 {
-    auto* const url = find_secret_url(m.content);
+    auto* const url = find_secret_url(outgoing.content);
     if (url == nullptr || keys == nullptr)
         return;
-    const auto row = m.bot + "/" + m.key;
-    m.secret_ciphertext = keys->encrypt({"telegram.messages", "secret_ciphertext", row}, base::secret(*url));
+    const auto row = outgoing.bot + "/" + outgoing.key;
+    outgoing.secret_ciphertext =
+        keys->encrypt({"telegram.messages", "secret_ciphertext", row}, base::secret(*url));
     *url = placeholder_url;
 }
 
@@ -176,23 +177,23 @@ void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all)
     std::vector<bool> twice;
     std::vector<std::optional<base::time_point>> not_before;
     std::vector<std::string> boxes;
-    for (const auto& m : all) {
-        bots.push_back(m.bot);
-        keys.push_back(m.key);
-        chats.push_back(m.chat_id);
-        priorities.push_back(static_cast<std::int64_t>(m.priority));
-        bodies.push_back(to_json(m.content));
+    for (const auto& outgoing : all) {
+        bots.push_back(outgoing.bot);
+        keys.push_back(outgoing.key);
+        chats.push_back(outgoing.chat_id);
+        priorities.push_back(static_cast<std::int64_t>(outgoing.priority));
+        bodies.push_back(to_json(outgoing.content));
         // An edit can't add the contact button, so such a message is sent as a new one.
-        const bool is_change =
-            (m.edits != 0 || !m.edited_message_key.empty()) && !has_contact_button(m.content);
-        edits.push_back(is_change ? m.edits : 0);
-        edits_keys.push_back(is_change ? m.edited_message_key : "");
-        twice.push_back(m.resend_if_unconfirmed);
-        not_before.push_back(m.not_before);
-        boxes.push_back(m.secret_ciphertext);
+        const bool is_change = (outgoing.edits != 0 || !outgoing.edited_message_key.empty()) &&
+                               !has_contact_button(outgoing.content);
+        edits.push_back(is_change ? outgoing.edits : 0);
+        edits_keys.push_back(is_change ? outgoing.edited_message_key : "");
+        twice.push_back(outgoing.resend_if_unconfirmed);
+        not_before.push_back(outgoing.not_before);
+        boxes.push_back(outgoing.secret_ciphertext);
         if (is_change) {
-            change_bots.push_back(m.bot);
-            change_keys.push_back(m.key);
+            change_bots.push_back(outgoing.bot);
+            change_keys.push_back(outgoing.key);
         }
     }
     if (all.empty())
@@ -206,14 +207,14 @@ void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all)
 }
 
 void set_quiet_period(
-    db::transaction& tx, const new_message& m, base::time_point from, base::time_point until)
+    db::transaction& tx, const new_message& outgoing, base::time_point from, base::time_point until)
 {
-    tx.exec(update_quiet, m.bot, m.key, from, until);
+    tx.exec(update_quiet, outgoing.bot, outgoing.key, from, until);
 }
 
-void set_message_expiry(db::transaction& tx, const new_message& m, base::time_point until)
+void set_message_expiry(db::transaction& tx, const new_message& outgoing, base::time_point until)
 {
-    tx.exec(update_until, m.bot, m.key, until);
+    tx.exec(update_until, outgoing.bot, outgoing.key, until);
 }
 
 } // namespace coursegate::telegram_bot

@@ -44,7 +44,7 @@ struct new_message
 
 // Moves the URL of a QR code or a secret button into `secret_ciphertext`; a message with neither is unchanged.
 // Set `bot` and `key` first: decryption requires them.
-void encrypt_message_secret(new_message& m, const base::keyring* keys);
+void encrypt_message_secret(new_message& outgoing, const base::keyring* keys);
 // The message's JSON as Telegram gets it. Returns nullopt if the secret can't be decrypted because its key is gone.
 std::optional<std::string> decrypt_message_secret(const base::keyring* keys, const std::string& bot,
     const std::string& key, const std::string& secret_ciphertext, std::string body);
@@ -54,9 +54,9 @@ std::optional<std::string> decrypt_message_secret(const base::keyring* keys, con
 void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all);
 // If the message is still unsent at `from`, it waits until `until` (send_queue.hpp, apply_quiet_hours_and_expiry).
 void set_quiet_period(
-    db::transaction& tx, const new_message& m, base::time_point from, base::time_point until);
+    db::transaction& tx, const new_message& outgoing, base::time_point from, base::time_point until);
 // If the message is still unsent at `until`, it is dropped (send_queue.hpp, apply_quiet_hours_and_expiry).
-void set_message_expiry(db::transaction& tx, const new_message& m, base::time_point until);
+void set_message_expiry(db::transaction& tx, const new_message& outgoing, base::time_point until);
 
 // A topic for transaction::wake_after_commit; append the bot's name.
 inline const std::string messages_topic = "telegram.messages/";

@@ -62,13 +62,14 @@ void read_sync_result(const pqxx::row& row, sync_request& into)
 
 } // namespace
 
-void save_sync_status_message(db::transaction& tx, sync_status_message& m)
+void save_sync_status_message(db::transaction& tx, sync_status_message& status_message)
 {
-    std::sort(m.checks.begin(), m.checks.end(),
+    std::sort(status_message.checks.begin(), status_message.checks.end(),
         [](const sync_request& a, const sync_request& b) { return a.request_id < b.request_id; });
-    for (auto& c : m.checks) {
+    for (auto& c : status_message.checks) {
         read_sync_result(tx.exec(insert_asked, c.request_id, c.course_id)[0], c);
-        tx.exec(insert_message, m.bot, m.key, c.request_id, m.chat_id, m.message_id, m.user_id, m.lesson_id);
+        tx.exec(insert_message, status_message.bot, status_message.key, c.request_id, status_message.chat_id,
+            status_message.message_id, status_message.user_id, status_message.lesson_id);
     }
 }
 
@@ -78,18 +79,18 @@ std::vector<sync_status_message> record_sync_result(db::transaction& tx, const s
         answered.newly_passed_lesson_ids);
     tx.exec(lock_messages, answered.request_id);
     std::vector<sync_status_message> out;
-    for (const auto& r : tx.exec(select_messages, answered.request_id)) {
-        const auto bot = db::get<std::string>(r, "bot");
-        const auto key = db::get<std::string>(r, "key");
+    for (const auto& row : tx.exec(select_messages, answered.request_id)) {
+        const auto bot = db::get<std::string>(row, "bot");
+        const auto key = db::get<std::string>(row, "key");
         if (out.empty() || out.back().bot != bot || out.back().key != key) {
-            auto& m = out.emplace_back(db::read<sync_status_message>(r));
+            auto& m = out.emplace_back(db::read<sync_status_message>(row));
             m.bot = bot;
             m.key = key;
         }
-        auto& c = out.back().checks.emplace_back();
-        c.request_id = db::get<base::uuid>(r, "request_id");
-        c.course_id = db::get<std::int64_t>(r, "course_id");
-        read_sync_result(r, c);
+        auto& request = out.back().checks.emplace_back();
+        request.request_id = db::get<base::uuid>(row, "request_id");
+        request.course_id = db::get<std::int64_t>(row, "course_id");
+        read_sync_result(row, request);
     }
     return out;
 }
@@ -97,18 +98,19 @@ std::vector<sync_status_message> record_sync_result(db::transaction& tx, const s
 std::vector<sync_request> find_missed_sync_results(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<sync_request> out;
-    for (const auto& r : tx.exec(select_missed, user_id)) {
-        auto& c = out.emplace_back();
-        c.request_id = db::get<base::uuid>(r, "request_id");
-        c.course_id = db::get<std::int64_t>(r, "course_id");
-        read_sync_result(r, c);
+    for (const auto& row : tx.exec(select_missed, user_id)) {
+        auto& request = out.emplace_back();
+        request.request_id = db::get<base::uuid>(row, "request_id");
+        request.course_id = db::get<std::int64_t>(row, "course_id");
+        read_sync_result(row, request);
     }
     return out;
 }
 
-bool has_navigated_away(db::transaction& tx, const sync_status_message& m)
+bool has_navigated_away(db::transaction& tx, const sync_status_message& status_message)
 {
-    return db::get<bool>(tx.exec(select_navigated_away, m.bot, m.key)[0], "gone_on");
+    return db::get<bool>(
+        tx.exec(select_navigated_away, status_message.bot, status_message.key)[0], "gone_on");
 }
 
 void purge_sync_requests(db::transaction& tx)

@@ -31,7 +31,7 @@ struct sync_status_message
 };
 
 // Stores that a message waits for its checks, and fills in the responses that have already arrived.
-void save_sync_status_message(db::transaction& tx, sync_status_message& m);
+void save_sync_status_message(db::transaction& tx, sync_status_message& status_message);
 
 // Stores a response. Returns the messages that waited for it, each with all of its checks.
 std::vector<sync_status_message> record_sync_result(db::transaction& tx, const sync_request& answered);
@@ -42,6 +42,6 @@ void purge_sync_requests(db::transaction& tx); // after two days
 std::vector<sync_request> find_missed_sync_results(db::transaction& tx, const base::uuid& user_id);
 
 // Whether the student has pressed a button in that message since, so that it now shows something else.
-bool has_navigated_away(db::transaction& tx, const sync_status_message& m);
+bool has_navigated_away(db::transaction& tx, const sync_status_message& status_message);
 
 } // namespace coursegate::telegram_bot

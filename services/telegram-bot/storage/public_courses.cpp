@@ -19,18 +19,18 @@ std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx
 {
     courses::student_snapshot out;
     out.now = base::now();
-    for (const auto& r : tx.exec(select_courses)) {
-        auto& c = out.courses.emplace_back();
-        c.course.id = db::get<std::int64_t>(r, "course_id");
-        c.course.title = db::get<std::string>(r, "title");
-        c.course.state = db::get<courses::course_state>(r, "state");
-        const auto version = db::get<std::string>(r, "syllabus");
-        c.syllabus = tx.shared_instance<courses::syllabus_cache>().find(c.course.id, version);
-        if (!c.syllabus && at_once)
+    for (const auto& row : tx.exec(select_courses)) {
+        auto& course = out.courses.emplace_back();
+        course.course.id = db::get<std::int64_t>(row, "course_id");
+        course.course.title = db::get<std::string>(row, "title");
+        course.course.state = db::get<courses::course_state>(row, "state");
+        const auto version = db::get<std::string>(row, "syllabus");
+        course.syllabus = tx.shared_instance<courses::syllabus_cache>().find(course.course.id, version);
+        if (!course.syllabus && at_once)
             return std::nullopt;
-        if (!c.syllabus)
-            c.syllabus = courses::read_syllabus(tx, c.course, version);
-        c.lessons.resize(c.syllabus->lessons.size());
+        if (!course.syllabus)
+            course.syllabus = courses::read_syllabus(tx, course.course, version);
+        course.lessons.resize(course.syllabus->lessons.size());
     }
     return out;
 }

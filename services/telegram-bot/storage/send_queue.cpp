@@ -168,23 +168,24 @@ const db::due_condition message_is_pending{
     std::chrono::seconds(4), "exists (select from messages where done_at is null)"};
 
 std::size_t lock_bot_capacity(
-    db::transaction& tx, const std::string& bot, const rate_limits& l, std::size_t limit)
+    db::transaction& tx, const std::string& bot, const rate_limits& limits, std::size_t limit)
 {
     const auto [ahead, closed] = lock_bot_rate_limit(tx, bot);
-    return closed.count() > 0 ? 0 : available_capacity(bot_send_rate(l), ahead, claim_lookahead, limit);
+    return closed.count() > 0 ? 0 : available_capacity(bot_send_rate(limits), ahead, claim_lookahead, limit);
 }
 
 void consume_bot_capacity(
-    db::transaction& tx, const std::string& bot, const rate_limits& l, std::size_t calls)
+    db::transaction& tx, const std::string& bot, const rate_limits& limits, std::size_t calls)
 {
-    if (const auto used = bot_send_rate(l).interval * static_cast<std::int64_t>(calls); used.count() > 0)
+    if (const auto used = bot_send_rate(limits).interval * static_cast<std::int64_t>(calls); used.count() > 0)
         tx.exec(pace_bot, bot, used.count());
 }
 
 claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, const std::string& claim_owner,
-    std::size_t limit, const rate_limits& l)
+    std::size_t limit, const rate_limits& limits)
 {
-    const auto of_bot = bot_send_rate(l), of_chat = chat_send_rate(l), of_group = group_send_rate(l);
+    const auto of_bot = bot_send_rate(limits), of_chat = chat_send_rate(limits),
+               of_group = group_send_rate(limits);
     const auto [ahead, closed] = lock_bot_rate_limit(tx, bot);
     claimed_batch out;
     out.next_check = slow_poll_interval;
@@ -199,13 +200,13 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
         return out;
     }
     const auto claim = [&](std::size_t max_total, std::size_t max_others, bool only_notifications) {
-        for (const auto& r :
+        for (const auto& row :
             tx.exec(claim_messages, bot, claim_owner, max_total, max_others, of_chat.burst_window().count(),
                 of_group.burst_window().count(), send_claim_duration.count(), only_notifications))
         {
-            out.messages.push_back(db::read<outgoing_message>(r));
-            if (auto box = db::get_bytes(r, "secret_ciphertext"); !box.empty()) {
-                out.messages.back().key = db::get<std::string>(r, "key");
+            out.messages.push_back(db::read<outgoing_message>(row));
+            if (auto box = db::get_bytes(row, "secret_ciphertext"); !box.empty()) {
+                out.messages.back().key = db::get<std::string>(row, "key");
                 out.messages.back().secret_ciphertext = std::move(box);
             }
         }
@@ -216,8 +217,8 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
         static_cast<std::size_t>(std::ranges::count(out.messages, 0, &outgoing_message::priority));
     if (const auto share = std::min((replies + 1) / 2, limit - replies); replies >= others && share > 0)
         claim(share, share, true);
-    std::ranges::sort(
-        out.messages, {}, [](const outgoing_message& m) { return std::pair(m.priority, m.id); });
+    std::ranges::sort(out.messages, {},
+        [](const outgoing_message& outgoing) { return std::pair(outgoing.priority, outgoing.id); });
 
     if (!out.messages.empty() && of_bot.interval.count() > 0) {
         auto slot = ahead;
@@ -225,7 +226,7 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
             m.after = m.priority == 0 ? microseconds(0) : slot;
             slot += of_bot.interval;
         }
-        consume_bot_capacity(tx, bot, l, out.messages.size());
+        consume_bot_capacity(tx, bot, limits, out.messages.size());
     }
     if (!out.messages.empty() && (of_chat.interval.count() > 0 || of_group.interval.count() > 0)) {
         std::vector<std::int64_t> chats;
@@ -254,17 +255,17 @@ void record_send_outcomes(
     std::vector<std::int64_t> ids, message_ids, chats, adopting;
     std::vector<std::string> states, failures;
     std::vector<bool> have_failed, are_unsure, are_new;
-    for (const auto& o : all) {
-        ids.push_back(o.id);
-        states.emplace_back(base::name_of(o.state));
-        message_ids.push_back(o.message_id);
-        failures.push_back(o.failure);
-        have_failed.push_back(o.has_failed);
-        are_unsure.push_back(o.is_unsure);
-        are_new.push_back(o.is_new);
-        chats.push_back(o.chat_id);
-        if (o.by_key && o.message_id != 0)
-            adopting.push_back(o.id);
+    for (const auto& outcome : all) {
+        ids.push_back(outcome.id);
+        states.emplace_back(base::name_of(outcome.state));
+        message_ids.push_back(outcome.message_id);
+        failures.push_back(outcome.failure);
+        have_failed.push_back(outcome.has_failed);
+        are_unsure.push_back(outcome.is_unsure);
+        are_new.push_back(outcome.is_new);
+        chats.push_back(outcome.chat_id);
+        if (outcome.by_key && outcome.message_id != 0)
+            adopting.push_back(outcome.id);
     }
     tx.exec(update_outcomes, claim_owner, ids, states, message_ids, failures, have_failed, are_unsure,
         are_new, chats);

@@ -46,14 +46,14 @@ inline constexpr std::chrono::seconds send_claim_duration{20};
 // Claims at most one message per chat, in priority order, within the rate limits of the bot and the chats. Only one
 // instance at a time claims for a bot, so that all instances together keep the limits.
 claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, const std::string& claim_owner,
-    std::size_t limit, const rate_limits& l);
+    std::size_t limit, const rate_limits& limits);
 
 // For other queues that share the bot's rate limit. Locks the bot's allowance and returns how many calls it has
 // capacity for now, up to `limit`. Replies to people keep their head start.
 std::size_t lock_bot_capacity(
-    db::transaction& tx, const std::string& bot, const rate_limits& l, std::size_t limit);
+    db::transaction& tx, const std::string& bot, const rate_limits& limits, std::size_t limit);
 void consume_bot_capacity(
-    db::transaction& tx, const std::string& bot, const rate_limits& l, std::size_t calls);
+    db::transaction& tx, const std::string& bot, const rate_limits& limits, std::size_t calls);
 
 // Column: telegram.messages.state.
 BOOST_DEFINE_ENUM_CLASS(message_state, waiting, sending, sent, refused, unconfirmed, dropped)

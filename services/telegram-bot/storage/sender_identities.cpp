@@ -131,13 +131,13 @@ struct columns
     std::vector<std::int64_t> ids;
     std::vector<std::string> first_names, last_names, usernames, languages;
 
-    void add(const telegram_user& p)
+    void add(const telegram_user& user)
     {
-        ids.push_back(p.id);
-        first_names.push_back(p.first_name);
-        last_names.push_back(p.last_name);
-        usernames.push_back(p.username);
-        languages.push_back(p.language_code);
+        ids.push_back(user.id);
+        first_names.push_back(user.first_name);
+        last_names.push_back(user.last_name);
+        usernames.push_back(user.username);
+        languages.push_back(user.language_code);
     }
 };
 
@@ -148,29 +148,29 @@ std::vector<identity> identify_users(db::transaction& tx, const std::vector<upda
     std::vector<std::string> bots, back_bots;
     std::vector<std::int64_t> chats, back_chats;
     columns people, changed;
-    for (const auto& s : all) {
-        bots.push_back(s.bot);
-        chats.push_back(s.chat_id);
-        people.add(s.who);
+    for (const auto& sender : all) {
+        bots.push_back(sender.bot);
+        chats.push_back(sender.chat_id);
+        people.add(sender.who);
     }
     const auto rows = tx.exec(select_people, bots, chats, people.ids, people.first_names, people.last_names,
         people.usernames, people.languages);
 
     std::vector<identity> out;
     for (std::size_t i = 0; i < all.size(); ++i) {
-        const auto r = rows[static_cast<pqxx::result::size_type>(i)];
-        const auto& s = all[i];
+        const auto row = rows[static_cast<pqxx::result::size_type>(i)];
+        const auto& sender = all[i];
         identity one;
-        one.language = db::get<std::string>(r, "language");
-        if (const auto asked = db::get_optional<std::int64_t>(r, "asked"))
-            one.prompt = chat_prompt{
-                s.bot, s.chat_id, *asked, db::get<std::string>(r, "step"), db::get<std::string>(r, "data")};
-        one.account = student_from_row(r, s.who.id);
-        if (db::get<bool>(r, "is_new") && !s.is_overheard)
-            changed.add(s.who);
-        if (db::get<bool>(r, "is_away")) {
-            back_bots.push_back(s.bot);
-            back_chats.push_back(s.chat_id);
+        one.language = db::get<std::string>(row, "language");
+        if (const auto asked = db::get_optional<std::int64_t>(row, "asked"))
+            one.prompt = chat_prompt{sender.bot, sender.chat_id, *asked, db::get<std::string>(row, "step"),
+                db::get<std::string>(row, "data")};
+        one.account = student_from_row(row, sender.who.id);
+        if (db::get<bool>(row, "is_new") && !sender.is_overheard)
+            changed.add(sender.who);
+        if (db::get<bool>(row, "is_away")) {
+            back_bots.push_back(sender.bot);
+            back_chats.push_back(sender.chat_id);
         }
         out.push_back(std::move(one));
     }

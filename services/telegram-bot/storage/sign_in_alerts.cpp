@@ -36,15 +36,15 @@ std::vector<sign_in_alert> list_pending_sign_in_alerts(
 {
     std::vector<sign_in_alert> out;
     for (const auto& r : tx.exec(select_unsent_security_alerts, bots)) {
-        auto n = db::read<sign_in_alert>(r);
+        auto alert = db::read<sign_in_alert>(r);
         for (const auto& change : nlohmann::json::parse(db::get<std::string>(r, "changes"))) {
-            sign_in_alert::change c;
-            c.text = change.at("text").get<std::string>();
+            sign_in_alert::change parsed;
+            parsed.text = change.at("text").get<std::string>();
             for (const auto& [name, value] : change.at("with").items())
-                c.values.emplace_back(name, value.get<std::string>());
-            n.changes.push_back(std::move(c));
+                parsed.values.emplace_back(name, value.get<std::string>());
+            alert.changes.push_back(std::move(parsed));
         }
-        out.push_back(std::move(n));
+        out.push_back(std::move(alert));
     }
     return out;
 }

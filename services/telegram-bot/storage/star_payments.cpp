@@ -24,12 +24,13 @@ constexpr db::statement update_cancelled_invoice{"telegram.update_cancelled_invo
 
 } // namespace
 
-void add_star_payment(db::transaction& tx, const star_payment& p)
+void add_star_payment(db::transaction& tx, const star_payment& payment)
 {
-    const auto added =
-        tx.exec(insert_payment, p.charge_id, p.bot, p.telegram_id, p.payment_id, p.stars, p.paid_at);
+    const auto added = tx.exec(insert_payment, payment.charge_id, payment.bot, payment.telegram_id,
+        payment.payment_id, payment.stars, payment.paid_at);
     if (added.affected_rows() > 0)
-        outbox::add(tx, "telegram-bot", events::stars_paid{p.payment_id, p.charge_id, p.stars});
+        outbox::add(
+            tx, "telegram-bot", events::stars_paid{payment.payment_id, payment.charge_id, payment.stars});
 }
 
 void record_star_refund(db::transaction& tx, const std::string& charge_id)

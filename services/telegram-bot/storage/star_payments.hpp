@@ -21,7 +21,7 @@ struct star_payment
     base::time_point paid_at{};
 };
 // Idempotent: a payment is stored once, whether it came in an update or in Telegram's list.
-void add_star_payment(db::transaction& tx, const star_payment& p);
+void add_star_payment(db::transaction& tx, const star_payment& payment);
 
 // Idempotent. An unknown charge is ignored.
 void record_star_refund(db::transaction& tx, const std::string& charge_id);

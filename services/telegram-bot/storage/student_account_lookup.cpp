@@ -32,15 +32,15 @@ std::optional<student> read_student_row(const pqxx::result& rows)
 {
     if (rows.empty())
         return std::nullopt;
-    const auto& r = rows[0];
-    auto out = db::read<student>(r);
-    out.locale.language = db::get<std::string>(r, "locale");
-    out.locale.time_zone = db::get<std::string>(r, "time_zone");
-    if (const auto roles = db::get_optional<std::vector<std::string>>(r, "roles"))
+    const auto& row = rows[0];
+    auto out = db::read<student>(row);
+    out.locale.language = db::get<std::string>(row, "locale");
+    out.locale.time_zone = db::get<std::string>(row, "time_zone");
+    if (const auto roles = db::get_optional<std::vector<std::string>>(row, "roles"))
         out.roles.insert(roles->begin(), roles->end());
-    if (const auto courses = db::get_optional<std::vector<std::int64_t>>(r, "authors_of"))
+    if (const auto courses = db::get_optional<std::vector<std::int64_t>>(row, "authors_of"))
         out.authors_of.insert(courses->begin(), courses->end());
-    out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(r, "teams"));
+    out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(row, "teams"));
     return out;
 }
 

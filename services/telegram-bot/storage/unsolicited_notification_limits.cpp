@@ -57,12 +57,12 @@ constexpr db::statement select_staff_recipient{"telegram.select_staff_recipient"
 // Somebody who counts on a gift must hear what becomes of it, however many guests there are. So a few updates a day
 // are outside the sender's limit, and the last is kept for a cancellation. That one also reaches people who were never
 // notified of the gift, but may have found it on the site.
-bool is_follow_up(const unsolicited_notification& n, const pqxx::row& status)
+bool is_follow_up(const unsolicited_notification& notification, const pqxx::row& status)
 {
     constexpr int max_per_day = 5;
-    if (n.kind != unsolicited_kind::update)
+    if (notification.kind != unsolicited_kind::update)
         return false;
-    const bool is_cancellation = n.deduplication_key.ends_with("/cancelled");
+    const bool is_cancellation = notification.deduplication_key.ends_with("/cancelled");
     const int sent = db::get<int>(status, "follow_ups");
     if (db::get<bool>(status, "had_offer"))
         return sent < (is_cancellation ? max_per_day : max_per_day - 1);
@@ -95,35 +95,35 @@ bool has_blocked_course(db::transaction& tx, const base::uuid& user_id, std::int
     return !tx.exec(select_block, user_id, course_id).empty();
 }
 
-admission check_sender_limits(db::transaction& tx, const unsolicited_notification& n)
+admission check_sender_limits(db::transaction& tx, const unsolicited_notification& notification)
 {
-    const bool is_offer = n.kind == unsolicited_kind::offer;
-    const bool is_video = n.kind == unsolicited_kind::video;
-    const auto found = tx.exec(select_senders, n.user_id, n.course_id, !is_video)[0];
-    const bool is_ticket = n.deduplication_key.starts_with("tickets/");
+    const bool is_offer = notification.kind == unsolicited_kind::offer;
+    const bool is_video = notification.kind == unsolicited_kind::video;
+    const auto found = tx.exec(select_senders, notification.user_id, notification.course_id, !is_video)[0];
+    const bool is_ticket = notification.deduplication_key.starts_with("tickets/");
     if (is_offer && !is_ticket && db::get<bool>(found, "is_closed"))
         return {"the course is closed for the student"};
     auto senders = db::get<std::vector<std::string>>(found, "authors");
     const bool is_student = db::get<bool>(found, "is_student");
     if (is_video && (is_student || senders.empty()))
         return {};
-    if (has_blocked_course(tx, n.user_id, n.course_id))
+    if (has_blocked_course(tx, notification.user_id, notification.course_id))
         return {"recipient blocked the sender"};
-    senders.push_back("course/" + std::to_string(n.course_id));
+    senders.push_back("course/" + std::to_string(notification.course_id));
 
     tx.exec(lock_counts);
-    const auto sender_status =
-        tx.exec(select_sender_status, n.user_id, n.deduplication_key, n.course_id, senders)[0];
+    const auto sender_status = tx.exec(select_sender_status, notification.user_id,
+        notification.deduplication_key, notification.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
         return {"", token, is_student};
     // Each event needs its own ticket.
     if (!is_student && is_offer && !is_ticket && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
-    const bool is_counted = !is_student && !is_follow_up(n, sender_status);
+    const bool is_counted = !is_student && !is_follow_up(notification, sender_status);
     if (is_counted && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
         return {"the sender has reached the daily limit"};
-    const auto row = tx.exec(
-        insert_admitted, n.user_id, n.deduplication_key, n.course_id, senders, is_offer, is_counted)[0];
+    const auto row = tx.exec(insert_admitted, notification.user_id, notification.deduplication_key,
+        notification.course_id, senders, is_offer, is_counted)[0];
     return {"", db::get<base::uuid>(row, "token"), is_student};
 }
 

@@ -40,7 +40,7 @@ struct admission
         token{};             // for the link that blocks the senders; nullopt: the notification has no link
     bool is_student = false; // of the senders; set beside a token
 };
-admission check_sender_limits(db::transaction& tx, const unsolicited_notification& n);
+admission check_sender_limits(db::transaction& tx, const unsolicited_notification& notification);
 
 // Returns nullopt if no limit applies: the notification names no course, is a reply, or goes to the course's staff.
 std::optional<unsolicited_notification> as_unsolicited(

@@ -86,16 +86,16 @@ stored_updates store_updates(db::transaction& tx, const std::string& bot, const 
 {
     std::vector<std::int64_t> ids, chats;
     std::vector<std::string> bodies;
-    for (const auto& u : all) {
-        ids.push_back(u.id);
-        chats.push_back(u.chat_id);
-        bodies.push_back(u.body);
+    for (const auto& update : all) {
+        ids.push_back(update.id);
+        chats.push_back(update.chat_id);
+        bodies.push_back(update.body);
     }
     stored_updates out;
-    for (const auto& r :
+    for (const auto& row :
         tx.exec(insert_updates, bot, ids, chats, bodies, claim_owner, update_claim_duration.count()))
-        if (db::get<bool>(r, "is_taken"))
-            out.claimed.insert(db::get<std::int64_t>(r, "update_id"));
+        if (db::get<bool>(row, "is_taken"))
+            out.claimed.insert(db::get<std::int64_t>(row, "update_id"));
         else
             out.has_unclaimed = true;
     for (const auto& u : all)
@@ -111,12 +111,13 @@ std::vector<pending_update> claim_pending_updates(db::transaction& tx, const std
     tx.exec_script(never_sort);
     tx.exec(lock_claims);
     std::vector<pending_update> out;
-    for (const auto& r : tx.exec(claim_updates, claim_owner, bots, after.bot, after.chat_id, limit,
+    for (const auto& row : tx.exec(claim_updates, claim_owner, bots, after.bot, after.chat_id, limit,
              update_claim_duration.count()))
-        out.push_back({db::get<std::string>(r, "bot"), db::get<std::int64_t>(r, "update_id"),
-            db::get<std::int64_t>(r, "chat_id"), db::get<std::string>(r, "body"),
-            db::get<int>(r, "attempt_count"), db::get<base::time_point>(r, "received_at")});
-    std::ranges::sort(out, {}, [](const pending_update& u) { return std::tie(u.bot, u.chat_id, u.id); });
+        out.push_back({db::get<std::string>(row, "bot"), db::get<std::int64_t>(row, "update_id"),
+            db::get<std::int64_t>(row, "chat_id"), db::get<std::string>(row, "body"),
+            db::get<int>(row, "attempt_count"), db::get<base::time_point>(row, "received_at")});
+    std::ranges::sort(out, {},
+        [](const pending_update& pending) { return std::tie(pending.bot, pending.chat_id, pending.id); });
     return out;
 }
 
@@ -125,18 +126,18 @@ void renew_update_claims(
 {
     std::vector<std::string> bots;
     std::vector<std::int64_t> ids, chats;
-    for (const auto& u : all) {
-        bots.push_back(u.bot);
-        ids.push_back(u.id);
-        chats.push_back(u.chat_id);
+    for (const auto& update : all) {
+        bots.push_back(update.bot);
+        ids.push_back(update.id);
+        chats.push_back(update.chat_id);
     }
     tx.exec(renew_claims, claim_owner, bots, ids, update_claim_duration.count(), chats);
 }
 
-void postpone_update(db::transaction& tx, const std::string& claim_owner, const pending_update& u,
+void postpone_update(db::transaction& tx, const std::string& claim_owner, const pending_update& pending,
     std::chrono::milliseconds pause)
 {
-    tx.exec(postpone, claim_owner, u.bot, u.id, u.chat_id, pause.count());
+    tx.exec(postpone, claim_owner, pending.bot, pending.id, pending.chat_id, pause.count());
 }
 
 void release_update_claims(db::transaction& tx, const std::string& claim_owner)
@@ -152,11 +153,11 @@ bool commit_update_results(
     tx.commit_asynchronously();
     std::vector<std::string> bots, failures;
     std::vector<std::int64_t> ids, chats;
-    for (const auto* t : all) {
-        bots.push_back(t->bot);
-        chats.push_back(t->chat_id);
-        ids.push_back(t->update_id);
-        failures.push_back(t->failure);
+    for (const auto* result : all) {
+        bots.push_back(result->bot);
+        chats.push_back(result->chat_id);
+        ids.push_back(result->update_id);
+        failures.push_back(result->failure);
     }
     std::set<std::pair<std::string, std::int64_t>> ours;
     bool more = false;

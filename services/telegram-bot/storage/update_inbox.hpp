@@ -69,7 +69,7 @@ void renew_update_claims(
     db::transaction& tx, const std::string& claim_owner, const std::vector<pending_update>& all);
 // Retries the update after `pause`. The chat waits for it, and the claim owner's other updates of that chat are
 // released.
-void postpone_update(db::transaction& tx, const std::string& claim_owner, const pending_update& u,
+void postpone_update(db::transaction& tx, const std::string& claim_owner, const pending_update& pending,
     std::chrono::milliseconds pause);
 // Releases all of the claim owner's claims.
 void release_update_claims(db::transaction& tx, const std::string& claim_owner);

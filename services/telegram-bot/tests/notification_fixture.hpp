@@ -52,10 +52,11 @@ public:
     base::uuid add_student(std::int64_t number, const std::string& language = "en")
     {
         const auto id = base::new_uuid();
-        const auto n = std::to_string(number);
+        const auto number_text = std::to_string(number);
         sql("insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_verified_at, locale) values ('" +
-            base::to_string(id) + "', 's" + n + "@example.org', " + n + ", " + n + ", now(), '" + language +
-            "'); insert into telegram.chats (bot, chat_id) values ('main', " + n + ")");
+            base::to_string(id) + "', 's" + number_text + "@example.org', " + number_text + ", " +
+            number_text + ", now(), '" + language +
+            "'); insert into telegram.chats (bot, chat_id) values ('main', " + number_text + ")");
         return id;
     }
 
@@ -88,21 +89,21 @@ public:
     void deliver_grant_event(
         const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh")
     {
-        events::grant_issued e;
-        e.grant_id = base::new_uuid();
-        e.user_id = who;
-        e.course_id = 5;
-        e.lesson_id = lesson;
-        e.subscription_code = "GROUP";
-        e.cause = "on_pass";
-        e.priority = priority;
-        e.queued_at = e.confirmed_at = base::now();
+        events::grant_issued event;
+        event.grant_id = base::new_uuid();
+        event.user_id = who;
+        event.course_id = 5;
+        event.lesson_id = lesson;
+        event.subscription_code = "GROUP";
+        event.cause = "on_pass";
+        event.priority = priority;
+        event.queued_at = event.confirmed_at = base::now();
         events::subscriptions subs;
         subscribe_notifications(subs, ctx);
         const auto* entry = subs.find("telegram-bot.notifications", "grant_issued", 1);
         REQUIRE(entry);
         events::message_context context;
-        context.envelope = events::wrap("boomstream-grant", e);
+        context.envelope = events::wrap("boomstream-grant", event);
         run_on_loop([&]() -> async::task<void> {
             const auto verdict = co_await entry->handler(context);
             CHECK(verdict.what() == events::verdict::kind::ack);
@@ -110,9 +111,9 @@ public:
     }
 
     // Notification timing depends only on rows, so aging them simulates elapsed time.
-    void advance_time(std::chrono::seconds s)
+    void advance_time(std::chrono::seconds duration)
     {
-        const auto i = " - interval '" + std::to_string(s.count()) + " s'";
+        const auto i = " - interval '" + std::to_string(duration.count()) + " s'";
         sql("update telegram.unlocked_lessons set enqueued_at = enqueued_at" + i +
             ";update telegram.notification_recipients set due_at = due_at" + i +
             ", notified_at = notified_at" + i + ";update telegram.mail_queue set due_at = due_at" + i +

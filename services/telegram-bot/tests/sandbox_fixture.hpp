@@ -33,9 +33,9 @@ inline constexpr std::int64_t ann = 7'000'000'001, bob = 7'000'000'002, joe = 7'
 
 inline async::task<response> echo_handler(bot_context&, const update_context& update)
 {
-    message m{escape_html(update.update.text)};
-    m.rows = {{{"again", button::kind::callback, "again_1"}}};
-    co_return response(m);
+    message reply{escape_html(update.update.text)};
+    reply.rows = {{{"again", button::kind::callback, "again_1"}}};
+    co_return response(reply);
 }
 inline async::task<response> edit_handler(bot_context&, const update_context& update)
 {
@@ -75,17 +75,17 @@ struct instance_options
 struct instance
 {
     instance(async::executor ex, const testkit::database& db, const std::string& url, std::string name,
-        const instance_options& w)
+        const instance_options& options)
         : pool(ex, db.settings_as("telegram-bot")), web(ex, make_http_settings()), gateway(web, {}),
-          telegram(web, url, {{"main", base::secret(w.token)}}),
+          telegram(web, url, {{"main", base::secret(options.token)}}),
           ctx{pool, gateway, catalogue, "https://course.example.org", {{"main", 0, "sandbox_bot", {}}}},
-          messages(ex, ctx, telegram, make_sender_settings(name, w)),
-          updates(ex, ctx, find_handler, make_dispatcher_settings(name, w)), payments(pool, ctx, telegram),
-          intake(ex, telegram, payments, updates),
+          messages(ex, ctx, telegram, make_sender_settings(name, options)),
+          updates(ex, ctx, find_handler, make_dispatcher_settings(name, options)),
+          payments(pool, ctx, telegram), intake(ex, telegram, payments, updates),
           polls(ex, pool, telegram, intake,
-              w.polls ? std::vector<std::string>{"main"} : std::vector<std::string>{},
-              make_poll_settings(name, w)),
-          handles(w.handles)
+              options.polls ? std::vector<std::string>{"main"} : std::vector<std::string>{},
+              make_poll_settings(name, options)),
+          handles(options.handles)
     {
         ctx.keys = &keys();
         add_billing_hooks(ctx.hooks);
@@ -103,31 +103,32 @@ struct instance
         s.circuit_open = 100ms;
         return s;
     }
-    static sender_settings make_sender_settings(const std::string& name, const instance_options& w)
+    static sender_settings make_sender_settings(const std::string& name, const instance_options& options)
     {
-        sender_settings s;
-        s.instance = name;
-        s.limits = w.limits;
-        s.max_attempts = w.attempt_count;
-        return s;
+        sender_settings settings;
+        settings.instance = name;
+        settings.limits = options.limits;
+        settings.max_attempts = options.attempt_count;
+        return settings;
     }
-    static dispatcher_settings make_dispatcher_settings(const std::string& name, const instance_options& w)
+    static dispatcher_settings make_dispatcher_settings(
+        const std::string& name, const instance_options& options)
     {
-        dispatcher_settings s;
-        s.instance = name;
-        s.inbox_interval = 50ms;
-        s.initial_backoff = 10ms;
-        s.dependency_timeout = w.dependency_timeout;
-        return s;
+        dispatcher_settings settings;
+        settings.instance = name;
+        settings.inbox_interval = 50ms;
+        settings.initial_backoff = 10ms;
+        settings.dependency_timeout = options.dependency_timeout;
+        return settings;
     }
-    static poll_settings make_poll_settings(const std::string& name, const instance_options& w)
+    static poll_settings make_poll_settings(const std::string& name, const instance_options& options)
     {
-        poll_settings s;
-        s.instance = name;
-        s.timeout = 5s;
-        s.lease = w.lease;
-        s.conflict = 100ms;
-        return s;
+        poll_settings settings;
+        settings.instance = name;
+        settings.timeout = 5s;
+        settings.lease = options.lease;
+        settings.conflict = 100ms;
+        return settings;
     }
 
     async::task<void> start()
@@ -182,11 +183,11 @@ public:
     {
         boost::asio::io_context other;
         http::client web(other.get_executor());
-        http::client_request r;
-        r.method = method;
-        r.url = url() + "/control/" + path;
-        r.body = body.is_null() ? "" : body.dump();
-        const auto api_result = testkit::run(other, [&] { return web.send(r); });
+        http::client_request request;
+        request.method = method;
+        request.url = url() + "/control/" + path;
+        request.body = body.is_null() ? "" : body.dump();
+        const auto api_result = testkit::run(other, [&] { return web.send(request); });
         REQUIRE(api_result.has_value());
         INFO(path << ": " << api_result->body);
         REQUIRE(api_result->status < 300);
@@ -215,10 +216,10 @@ public:
         return out;
     }
 
-    instance& add_instance(const instance_options& w = {})
+    instance& add_instance(const instance_options& options = {})
     {
         daemons.push_back(std::make_unique<instance>(
-            loop.get_executor(), *this, url(), "instance " + std::to_string(daemons.size() + 1), w));
+            loop.get_executor(), *this, url(), "instance " + std::to_string(daemons.size() + 1), options));
         return *daemons.back();
     }
 
@@ -260,25 +261,25 @@ public:
 inline new_message make_notification_message(
     std::int64_t chat, const std::string& key, const std::string& text)
 {
-    new_message m;
-    m.bot = "main";
-    m.chat_id = chat;
-    m.key = key;
-    m.priority = message_priority::notification;
-    m.content.html = text;
-    return m;
+    new_message outgoing;
+    outgoing.bot = "main";
+    outgoing.chat_id = chat;
+    outgoing.key = key;
+    outgoing.priority = message_priority::notification;
+    outgoing.content.html = text;
+    return outgoing;
 }
 inline new_message make_broadcast_message(std::int64_t chat, const std::string& key, const std::string& text)
 {
-    auto m = make_notification_message(chat, key, text);
-    m.priority = message_priority::broadcast;
-    m.resend_if_unconfirmed = false;
-    return m;
+    auto outgoing = make_notification_message(chat, key, text);
+    outgoing.priority = message_priority::broadcast;
+    outgoing.resend_if_unconfirmed = false;
+    return outgoing;
 }
 // Puts messages directly into the send queue, without an update.
-inline void add_to_send_queue(sandbox_fixture& p, const std::vector<new_message>& all)
+inline void add_to_send_queue(sandbox_fixture& fixture, const std::vector<new_message>& all)
 {
-    db::session session(p.settings_as("telegram-bot"));
+    db::session session(fixture.settings_as("telegram-bot"));
     session.transact([&](db::transaction& tx) { enqueue_messages(tx, all); });
 }
 

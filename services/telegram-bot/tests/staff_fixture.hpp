@@ -54,10 +54,10 @@ public:
             [&]() -> async::task<void> {
                 co_await server.start();
                 co_await pool.start();
-                gateway_settings s;
-                s.url = "http://127.0.0.1:" + std::to_string(server.port());
-                s.token = base::secret("token-of-the-bot");
-                gateway = std::make_unique<gateway_client>(web, s);
+                gateway_settings settings;
+                settings.url = "http://127.0.0.1:" + std::to_string(server.port());
+                settings.token = base::secret("token-of-the-bot");
+                gateway = std::make_unique<gateway_client>(web, settings);
                 ctx = std::unique_ptr<bot_context>(
                     new bot_context{pool, *gateway, catalogue, "https://school.example", bots, true});
                 std::exception_ptr error;
@@ -124,33 +124,34 @@ public:
 
     async::task<response> press_button(std::int64_t who, std::string data)
     {
-        update u;
-        u.kind = update_kind::button_pressed;
-        u.data = std::move(data);
-        u.message_id = 700;
-        co_return co_await handle_update(who, std::move(u));
+        update update;
+        update.kind = update_kind::button_pressed;
+        update.data = std::move(data);
+        update.message_id = 700;
+        co_return co_await handle_update(who, std::move(update));
     }
     async::task<response> send_text(std::int64_t who, std::string text)
     {
-        update u;
-        u.kind = update_kind::message;
-        u.text = std::move(text);
-        co_return co_await handle_update(who, std::move(u));
+        update update;
+        update.kind = update_kind::message;
+        update.text = std::move(text);
+        co_return co_await handle_update(who, std::move(update));
     }
 
     // Handles one update as the dispatcher does: messages and writes in one transaction. Every reply must be within
     // Telegram's limits.
-    async::task<response> handle_update(std::int64_t who, update u)
+    async::task<response> handle_update(std::int64_t who, update incoming)
     {
-        u.id = ++last_update;
-        u.chat_id = u.chat_id == 0 ? who : u.chat_id;
-        u.from.id = who;
+        incoming.id = ++last_update;
+        incoming.chat_id = incoming.chat_id == 0 ? who : incoming.chat_id;
+        incoming.from.id = who;
         auto there = co_await pool.transact([&](db::transaction& tx) {
-            return std::pair(find_student_by_telegram(tx, who), find_active_prompt(tx, "main", u.chat_id));
+            return std::pair(
+                find_student_by_telegram(tx, who), find_active_prompt(tx, "main", incoming.chat_id));
         });
         const auto speaks = there.first ? there.first->locale : texts::user_locale{"en", "UTC"};
-        update_context update{
-            bots.front(), std::move(u), there.first, there.second, texts::localizer(catalogue, speaks), {}};
+        update_context update{bots.front(), std::move(incoming), there.first, there.second,
+            texts::localizer(catalogue, speaks), {}};
         const auto handle = handler_for(*ctx, update);
         REQUIRE(handle != nullptr);
         auto out = co_await handle(*ctx, update);
@@ -164,25 +165,25 @@ public:
         co_return out;
     }
 
-    static void check_telegram_limits(const message& m)
+    static void check_telegram_limits(const message& message)
     {
-        INFO(m.html);
-        CHECK(truncate_text(m.html, max_message_length) == m.html);
-        CHECK(!m.html.empty());
-        for (const auto& row : m.rows) {
+        INFO(message.html);
+        CHECK(truncate_text(message.html, max_message_length) == message.html);
+        CHECK(!message.html.empty());
+        for (const auto& row : message.rows) {
             CHECK(!row.empty());
-            for (const auto& b : row) {
-                INFO(b.text << " → " << b.value);
-                CHECK(!b.text.empty());
-                CHECK((b.action != button::kind::callback || b.value.size() <= max_callback_bytes));
+            for (const auto& button : row) {
+                INFO(button.text << " → " << button.value);
+                CHECK(!button.text.empty());
+                CHECK((button.action != button::kind::callback || button.value.size() <= max_callback_bytes));
             }
         }
     }
 
     // The data of the first button whose text has `part`; fails where there is none.
-    static std::string button_data(const response& a, const std::string& part)
+    static std::string button_data(const response& response, const std::string& part)
     {
-        for (const auto& s : a.replies)
+        for (const auto& s : response.replies)
             for (const auto& row : s.content.rows)
                 for (const auto& b : row)
                     if (b.text.find(part) != std::string::npos)
@@ -190,19 +191,19 @@ public:
         FAIL("no button says " << part);
         return {};
     }
-    static bool has_button(const response& a, const std::string& part)
+    static bool has_button(const response& response, const std::string& part)
     {
-        for (const auto& s : a.replies)
+        for (const auto& s : response.replies)
             for (const auto& row : s.content.rows)
                 for (const auto& b : row)
                     if (b.text.find(part) != std::string::npos)
                         return true;
         return false;
     }
-    static std::string text_of(const response& a)
+    static std::string text_of(const response& response)
     {
         std::string out;
-        for (const auto& s : a.replies)
+        for (const auto& s : response.replies)
             out += s.content.html + "\n";
         return out;
     }
@@ -231,28 +232,28 @@ private:
         std::vector<http::route> out;
         for (const auto* method : {"GET", "POST"})
             for (const auto* pattern : {"/v1/{a}", "/v1/{a}/{b}", "/v1/{a}/{b}/{c}"}) {
-                http::route r;
-                r.method = method;
-                r.pattern = pattern;
-                r.handler = [this](http::request& q) { return handle_gateway_call(q); };
-                out.push_back(std::move(r));
+                http::route route;
+                route.method = method;
+                route.pattern = pattern;
+                route.handler = [this](http::request& request) { return handle_gateway_call(request); };
+                out.push_back(std::move(route));
             }
         return out;
     }
 
-    async::task<http::response> handle_gateway_call(http::request& q)
+    async::task<http::response> handle_gateway_call(http::request& request)
     {
-        call c;
-        c.what = q.method + " " + q.path;
-        c.actor_id = q.headers.get("X-Actor").value_or("");
-        c.key = q.headers.get("Idempotency-Key").value_or("");
-        c.query = q.query;
-        c.body = q.body.empty() ? nlohmann::json() : nlohmann::json::parse(q.body);
-        const auto found = responses.find(c.what);
-        calls.push_back(std::move(c));
+        call recorded;
+        recorded.what = request.method + " " + request.path;
+        recorded.actor_id = request.headers.get("X-Actor").value_or("");
+        recorded.key = request.headers.get("Idempotency-Key").value_or("");
+        recorded.query = request.query;
+        recorded.body = request.body.empty() ? nlohmann::json() : nlohmann::json::parse(request.body);
+        const auto found = responses.find(recorded.what);
+        calls.push_back(std::move(recorded));
         if (found == responses.end())
             co_return http::response::error(404, "not_found", "There is no such thing.");
-        co_return http::response::json(q.method == "GET" ? 200 : 202, found->second);
+        co_return http::response::json(request.method == "GET" ? 200 : 202, found->second);
     }
 
     http::server server;

@@ -80,33 +80,35 @@ public:
 
     void add_course(std::int64_t id, const std::string& title)
     {
-        const auto c = std::to_string(id);
+        const auto course_text = std::to_string(id);
         sql(R"(
     insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext,
         default_subscription) values ()" +
-            c + ", '" + title +
+            course_text + ", '" + title +
             "', 'admin', 'x', 'x', 'SUB');"
             "insert into learning.courses (course_id, structure_read_at, is_public) values (" +
-            c +
+            course_text +
             ", now(), true);"
             "insert into learning.course_health (course_id, ok, checked_at) values (" +
-            c + ", true, now())");
+            course_text + ", true, now())");
     }
 
     // Lessons `first`, `first` + 1, … with a video each.
     void add_module(std::int64_t course, std::int64_t id, const std::string& title, std::int64_t first,
         const std::vector<std::string>& lessons, int tasks = 1)
     {
-        const auto c = std::to_string(course);
-        sql("insert into learning.stepik_modules values (" + c + ", " + std::to_string(id) + ", " +
+        const auto course_text = std::to_string(course);
+        sql("insert into learning.stepik_modules values (" + course_text + ", " + std::to_string(id) + ", " +
             std::to_string(id) + ", '" + title + "', null)");
         for (std::size_t i = 0; i < lessons.size(); ++i) {
-            const auto l = std::to_string(first + static_cast<std::int64_t>(i));
-            sql("insert into learning.stepik_lessons values (" + c + ", " + l + ", " + std::to_string(id) +
-                ", " + std::to_string(i + 1) + ", '" + lessons[i] + "', 5, " + std::to_string(tasks) +
+            const auto lesson_text = std::to_string(first + static_cast<std::int64_t>(i));
+            sql("insert into learning.stepik_lessons values (" + course_text + ", " + lesson_text + ", " +
+                std::to_string(id) + ", " + std::to_string(i + 1) + ", '" + lessons[i] + "', 5, " +
+                std::to_string(tasks) +
                 ", now(), null);"
                 "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (" +
-                c + ", " + l + ", 1, lpad('" + l + "', 8, '" + std::to_string(course) + "'))");
+                course_text + ", " + lesson_text + ", 1, lpad('" + lesson_text + "', 8, '" +
+                std::to_string(course) + "'))");
         }
         record_sync(course);
     }
@@ -153,25 +155,25 @@ public:
 
     update_context make_update(std::int64_t who, const std::string& language = "en")
     {
-        update u;
-        u.id = ++last_update_;
-        u.chat_id = u.from.id = who;
-        u.from.first_name = who == anna ? "Anna <3" : "Bob";
+        update update;
+        update.id = ++last_update_;
+        update.chat_id = update.from.id = who;
+        update.from.first_name = who == anna ? "Anna <3" : "Bob";
         auto known = owner().transact([&](db::transaction& tx) { return find_student_by_telegram(tx, who); });
         texts::user_locale to;
         to.language = known ? known->locale.language : language;
-        return {main, std::move(u), std::move(known), {}, texts::localizer(texts_, to), {}};
+        return {main, std::move(update), std::move(known), {}, texts::localizer(texts_, to), {}};
     }
 
-    response run_command(update_handler u, update_context update, const std::string& argument = {})
+    response run_command(update_handler handler, update_context update, const std::string& argument = {})
     {
         update.update.kind = update_kind::message;
         update.argument = argument;
-        return run_handler(u, update);
+        return run_handler(handler, update);
     }
-    response run_command(update_handler u, const std::string& argument = {})
+    response run_command(update_handler handler, const std::string& argument = {})
     {
-        return run_command(u, make_update(anna), argument);
+        return run_command(handler, make_update(anna), argument);
     }
 
     // A button below message 42.
@@ -185,31 +187,31 @@ public:
     response press_button(const std::string& data) { return press_button(data, make_update(anna)); }
 
     // As the dispatcher does it: messages, then writes.
-    void commit_response(const update_context& update, const response& a)
+    void commit_response(const update_context& update, const response& response)
     {
         auto body = [&](db::transaction& tx) {
             std::vector<new_message> all;
-            for (const auto& s : a.replies) {
-                new_message m;
-                m.bot = update.bot.name;
-                m.chat_id = update.update.chat_id;
-                m.key = s.key.empty() ? update.idempotency_key() : s.key;
-                m.content = s.content;
-                m.edits = s.edits;
-                encrypt_message_secret(m, ctx->keys);
-                all.push_back(std::move(m));
+            for (const auto& reply : response.replies) {
+                new_message outgoing;
+                outgoing.bot = update.bot.name;
+                outgoing.chat_id = update.update.chat_id;
+                outgoing.key = reply.key.empty() ? update.idempotency_key() : reply.key;
+                outgoing.content = reply.content;
+                outgoing.edits = reply.edits;
+                encrypt_message_secret(outgoing, ctx->keys);
+                all.push_back(std::move(outgoing));
             }
             enqueue_messages(tx, all);
-            for (const auto& write : a.writes)
+            for (const auto& write : response.writes)
                 write(tx);
         };
         run_on_loop([&]() -> async::task<void> { co_await pool_->transact(body); });
     }
 
-    void deliver_sync_completed(const events::sync_completed& e)
+    void deliver_sync_completed(const events::sync_completed& event)
     {
         events::message_context context;
-        context.envelope = events::wrap("stepik-sync", e);
+        context.envelope = events::wrap("stepik-sync", event);
         const auto* entry = subs_.find("telegram-bot.notifications", "sync_completed", 1);
         REQUIRE(entry != nullptr);
         context.handler = entry->handler_name;
@@ -219,9 +221,9 @@ public:
         });
     }
 
-    response run_handler(update_handler u, const update_context& update)
+    response run_handler(update_handler handler, const update_context& update)
     {
-        return testkit::run(loop_, [&]() -> async::task<response> { return u(*ctx, update); });
+        return testkit::run(loop_, [&]() -> async::task<response> { return handler(*ctx, update); });
     }
     void run_on_loop(testkit::scenario body) { testkit::run(loop_, std::move(body)); }
 
@@ -239,19 +241,20 @@ private:
         std::vector<http::route> routes;
         for (const auto* method : {"GET", "PATCH", "POST"})
             for (const auto* pattern : {"/v1/{a}", "/v1/{a}/{b}", "/v1/questions/{a}/answers"}) {
-                http::route r;
-                r.method = method;
-                r.pattern = pattern;
-                r.handler = [this](http::request& q) -> async::task<http::response> {
-                    calls.push_back({q.method + " " + q.path, q.headers.get("X-Actor").value_or(""),
-                        q.headers.get("Idempotency-Key").value_or(""), q.body});
+                http::route route;
+                route.method = method;
+                route.pattern = pattern;
+                route.handler = [this](http::request& request) -> async::task<http::response> {
+                    calls.push_back(
+                        {request.method + " " + request.path, request.headers.get("X-Actor").value_or(""),
+                            request.headers.get("Idempotency-Key").value_or(""), request.body});
                     if (responses.empty())
                         co_return http::response::json(200, nlohmann::json::object());
                     auto out = std::move(responses.front());
                     responses.pop_front();
                     co_return out;
                 };
-                routes.push_back(std::move(r));
+                routes.push_back(std::move(route));
             }
         http::server_settings s;
         s.access_log = false;
@@ -301,10 +304,10 @@ private:
 };
 
 // Renders a message as text, followed by its buttons and their values.
-inline std::string render_as_text(const message& m)
+inline std::string render_as_text(const message& message)
 {
-    auto out = m.html;
-    for (const auto& row : m.rows) {
+    auto out = message.html;
+    for (const auto& row : message.rows) {
         out += "\n";
         for (const auto& b : row)
             out += "[" + b.text + "](" + b.value + ")";
@@ -312,10 +315,10 @@ inline std::string render_as_text(const message& m)
     return out;
 }
 
-inline std::string render_as_text(const response& a)
+inline std::string render_as_text(const response& response)
 {
     std::string out;
-    for (const auto& s : a.replies)
+    for (const auto& s : response.replies)
         out += (out.empty() ? "" : "\n---\n") + render_as_text(s.content);
     return out;
 }

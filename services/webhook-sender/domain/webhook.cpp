@@ -81,11 +81,12 @@ bool owner_rights::has_permission(right needed, const std::optional<std::int64_t
     });
 }
 
-bool should_receive(const webhook_settings& w, const owner_rights& owner, std::string_view type,
+bool should_receive(const webhook_settings& settings, const owner_rights& owner, std::string_view type,
     const std::optional<std::int64_t>& course_id)
 {
     return course_id && owner.has_permission(permission_for_event_type(type), course_id) &&
-           (!w.course_id || w.course_id == course_id) && w.types.contains(std::string(type));
+           (!settings.course_id || settings.course_id == course_id) &&
+           settings.types.contains(std::string(type));
 }
 
 base::secret generate_webhook_secret()

@@ -113,7 +113,7 @@ struct owner_rights
 };
 
 // Whether the webhook gets such an event, given its owner's current permissions.
-bool should_receive(const webhook_settings& w, const owner_rights& owner, std::string_view type,
+bool should_receive(const webhook_settings& settings, const owner_rights& owner, std::string_view type,
     const std::optional<std::int64_t>& course_id);
 
 // ---- Signing ----

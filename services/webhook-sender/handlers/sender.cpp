@@ -35,29 +35,31 @@ std::vector<new_delivery> deliveries_for(
     const std::vector<subscribed_webhook>& webhooks, const std::vector<logged_event>& events)
 {
     std::vector<new_delivery> out;
-    for (const auto& e : events)
+    for (const auto& event : events)
         for (const auto& w : webhooks)
-            if (should_receive(w.settings, w.owner, e.type, e.course_id))
-                out.push_back({w.webhook_id, e.event_id, e.type, e.course_id, e.ordering_key, e.body});
+            if (should_receive(w.settings, w.owner, event.type, event.course_id))
+                out.push_back({w.webhook_id, event.event_id, event.type, event.course_id, event.ordering_key,
+                    event.body});
     return out;
 }
 
-http::client_request build_request(const due_webhook& w, const due_delivery& d)
+http::client_request build_request(const due_webhook& webhook, const due_delivery& delivery)
 {
     http::client_request out;
     out.method = "POST";
-    out.url = w.url;
-    out.body = d.body;
+    out.url = webhook.url;
+    out.body = delivery.body;
     out.deadline = delivery_timeout;
     out.max_response_bytes = max_stored_response_bytes;
     out.truncate_response = true;
     out.accept_gzip = false;
-    const auto id = base::to_string(d.event_id);
+    const auto id = base::to_string(delivery.event_id);
     const auto timestamp =
         std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()).count();
     std::string signatures;
-    for (const auto& secret : w.secrets)
-        signatures += (signatures.empty() ? "" : " ") + webhook_signature(secret, id, timestamp, d.body);
+    for (const auto& secret : webhook.secrets)
+        signatures +=
+            (signatures.empty() ? "" : " ") + webhook_signature(secret, id, timestamp, delivery.body);
     out.headers.set("Content-Type", "application/json");
     out.headers.set("webhook-id", id);
     out.headers.set("webhook-timestamp", std::to_string(timestamp));
@@ -65,13 +67,13 @@ http::client_request build_request(const due_webhook& w, const due_delivery& d)
     return out;
 }
 
-delivery_attempt outcome_of(const due_delivery& d, base::result<http::client_response> answered)
+delivery_attempt outcome_of(const due_delivery& delivery, base::result<http::client_response> answered)
 {
     delivery_attempt out;
     std::chrono::milliseconds asked_for{0};
     if (answered.has_value()) {
         out.response_status = answered->status;
-        if (!d.has_contacts) // a response may repeat them
+        if (!delivery.has_contacts) // a response may repeat them
             out.response_body = truncate_response(std::move(answered->body));
         out.is_delivered = answered->status / 100 == 2;
         out.is_gone = answered->status == 410;
@@ -80,16 +82,17 @@ delivery_attempt outcome_of(const due_delivery& d, base::result<http::client_res
     else
         out.problem = answered.error().detail;
     if (!out.is_delivered && !out.is_gone)
-        out.next_attempt_at = next_attempt_time(d.attempt_count, d.first_attempt_at, base::now(), asked_for);
+        out.next_attempt_at =
+            next_attempt_time(delivery.attempt_count, delivery.first_attempt_at, base::now(), asked_for);
     return out;
 }
 
-void record_attempt_metric(const delivery_attempt& t)
+void record_attempt_metric(const delivery_attempt& attempt)
 {
-    const auto* how = t.is_delivered      ? "delivered"
-                      : t.is_gone         ? "gone"
-                      : t.next_attempt_at ? "failed"
-                                          : "abandoned";
+    const auto* how = attempt.is_delivered      ? "delivered"
+                      : attempt.is_gone         ? "gone"
+                      : attempt.next_attempt_at ? "failed"
+                                                : "abandoned";
     metrics::get_counter(
         "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})
         .increment();
@@ -164,30 +167,31 @@ async::task<void> sender::send_due_deliveries()
     }
 }
 
-async::task<void> sender::deliver(std::shared_ptr<const due_webhook> w, const due_delivery& d)
+async::task<void> sender::deliver(std::shared_ptr<const due_webhook> webhook, const due_delivery& delivery)
 {
     const auto began = std::chrono::steady_clock::now();
-    delivery_attempt t;
+    delivery_attempt attempt;
     // The owner may have lost the role since the event happened.
-    if (w->secrets.empty()) {
-        t = outcome_of(
-            d, base::fail(base::errc::unknown_key, "The signing secret cannot be decrypted. Rotate it."));
+    if (webhook->secrets.empty()) {
+        attempt = outcome_of(delivery,
+            base::fail(base::errc::unknown_key, "The signing secret cannot be decrypted. Rotate it."));
     }
-    else if (w->owner.has_permission(permission_for_event_type(d.type), d.course_id)) {
-        auto request = build_request(*w, d);
+    else if (webhook->owner.has_permission(permission_for_event_type(delivery.type), delivery.course_id)) {
+        auto request = build_request(*webhook, delivery);
         auto answered = co_await web_.send(std::move(request));
-        t = outcome_of(d, std::move(answered));
+        attempt = outcome_of(delivery, std::move(answered));
     }
     else
-        t.problem = "The webhook owner no longer has permission to receive this event.";
-    t.took = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
-    record_attempt_metric(t);
+        attempt.problem = "The webhook owner no longer has permission to receive this event.";
+    attempt.took =
+        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+    record_attempt_metric(attempt);
     try {
-        co_await db_.transact([&](db::transaction& tx) { record_attempt(tx, *w, d, t); });
+        co_await db_.transact([&](db::transaction& tx) { record_attempt(tx, *webhook, delivery, attempt); });
     }
-    catch (const base::dependency_down& e) {
+    catch (const base::dependency_down& error) {
         log::warning("could not save a webhook response; the event will be sent again",
-            {{"webhook", base::to_string(w->webhook_id)}, {"detail", e.what()}});
+            {{"webhook", base::to_string(webhook->webhook_id)}, {"detail", error.what()}});
     }
     loop_.wake();
 }

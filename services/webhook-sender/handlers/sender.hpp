@@ -39,7 +39,7 @@ private:
     async::task<bool> enqueue_new_events(); // true: more events wait for an older transaction to end
     async::task<void> send_due_deliveries();
     async::task<void> update_metrics();
-    async::task<void> deliver(std::shared_ptr<const due_webhook> w, const due_delivery& d);
+    async::task<void> deliver(std::shared_ptr<const due_webhook> webhook, const due_delivery& delivery);
 
     db::pool& db_;
     const base::keyring& keys_;

@@ -84,18 +84,18 @@ void require_webhook_access(const visitor& who)
 }
 
 // The form's fields as typed, to fill the form in again after an error.
-webhook_settings parse_webhook_form(form& f)
+webhook_settings parse_webhook_form(form& form)
 {
     webhook_settings out;
-    out.url = f.text("url");
-    const auto types = f.checked_boxes("type-");
+    out.url = form.text("url");
+    const auto types = form.checked_boxes("type-");
     out.types = {types.begin(), types.end()};
     for (const auto& p : presets)
-        if (f.text_or(p.field, "") == "on")
+        if (form.text_or(p.field, "") == "on")
             out.types.merge(p.types());
-    out.includes_contact_details = f.text_or("includes_contact_details", "") == "on";
-    if (!f.text("course").empty())
-        out.course_id = f.id("course");
+    out.includes_contact_details = form.text_or("includes_contact_details", "") == "on";
+    if (!form.text("course").empty())
+        out.course_id = form.id("course");
     return out;
 }
 
@@ -122,23 +122,23 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
     out["url"] = now.url;
     out["includes_contact_details"] = now.includes_contact_details;
     const auto may = rights_as_owner(who);
-    for (const auto& c : courses)
-        if (may.has_permission(right::exports, c.course_id))
-            out["courses"].push_back(
-                {{"value", c.course_id}, {"text", c.title}, {"chosen", now.course_id == c.course_id}});
+    for (const auto& course : courses)
+        if (may.has_permission(right::exports, course.course_id))
+            out["courses"].push_back({{"value", course.course_id}, {"text", course.title},
+                {"chosen", now.course_id == course.course_id}});
     // The events of a disabled module are shown only if the webhook has them, so that saving does not drop them.
     const auto is_offered = [&](std::string_view type) {
         return is_event_type_published(type) || now.types.contains(std::string(type));
     };
     auto single = now.types; // those that no selected preset stands for
-    for (const auto& p : presets) {
-        const auto types = p.types();
+    for (const auto& preset : presets) {
+        const auto types = preset.types();
         const bool is_checked = std::ranges::includes(now.types, types);
         if (is_checked)
             std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
-        if (may.has_permission(p.needs, std::nullopt) && std::ranges::all_of(types, is_offered))
-            out["presets"].push_back({{"field", p.field}, {"name", tr.text(p.name)},
-                {"help", tr.text(p.help)}, {"ticked", is_checked}});
+        if (may.has_permission(preset.needs, std::nullopt) && std::ranges::all_of(types, is_offered))
+            out["presets"].push_back({{"field", preset.field}, {"name", tr.text(preset.name)},
+                {"help", tr.text(preset.help)}, {"ticked", is_checked}});
     }
     out["singles_open"] = !single.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
@@ -149,11 +149,11 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
 }
 
 std::string webhook_course_label(
-    const page_translator& tr, const std::vector<course_title>& courses, const webhook& w)
+    const page_translator& tr, const std::vector<course_title>& courses, const webhook& webhook)
 {
-    if (!w.settings.course_id)
+    if (!webhook.settings.course_id)
         return tr.text(say("All courses"));
-    return find_course_title(courses, *w.settings.course_id);
+    return find_course_title(courses, *webhook.settings.course_id);
 }
 
 http::response render_page(const context& ctx, const visitor& who, std::string_view page,
@@ -174,13 +174,13 @@ async::task<http::response> render_webhook_list(
     });
     const page_translator tr(ctx.pages, who);
     auto data = form_data(tr, who, courses, entered);
-    for (const auto& w : found) {
-        data["webhooks"].push_back({{"path", webhook_path(w.webhook_id)}, {"address", w.settings.url},
-            {"course_title", webhook_course_label(tr, courses, w)},
-            {"state_label", tr.text(state_label(w.state))},
-            {"fails", w.state == webhook_state::active && w.failing_since},
-            {"is_active", w.state == webhook_state::active},
-            {"owner", w.owner.empty() ? tr.text(say("Site administrator")) : w.owner}});
+    for (const auto& webhook : found) {
+        data["webhooks"].push_back({{"path", webhook_path(webhook.webhook_id)},
+            {"address", webhook.settings.url}, {"course_title", webhook_course_label(tr, courses, webhook)},
+            {"state_label", tr.text(state_label(webhook.state))},
+            {"fails", webhook.state == webhook_state::active && webhook.failing_since},
+            {"is_active", webhook.state == webhook_state::active},
+            {"owner", webhook.owner.empty() ? tr.text(say("Site administrator")) : webhook.owner}});
     }
     data["none"] = found.empty();
     data["form_first"] = found.empty() || !error.empty();
@@ -201,17 +201,18 @@ stored_response secret_response(const base::uuid& id, const base::secret& secret
     return json_response(200, {{"secret", secret.expose()}, {"path", webhook_path(id)}});
 }
 
-std::string delivery_status_text(const page_translator& tr, const webhook& w, const webhook_delivery& d)
+std::string delivery_status_text(
+    const page_translator& tr, const webhook& webhook, const webhook_delivery& delivery)
 {
-    if (d.state != delivery_state::waiting)
-        return tr.text(badge_of(d.state).label);
-    if (w.state != webhook_state::active)
+    if (delivery.state != delivery_state::waiting)
+        return tr.text(badge_of(delivery.state).label);
+    if (webhook.state != webhook_state::active)
         return tr.text(say("waiting for the webhook to be resumed"));
-    if (!d.next_attempt_at)
+    if (!delivery.next_attempt_at)
         return tr.text(say("waiting for an earlier event for the same student"));
-    return *d.next_attempt_at <= base::now()
+    return *delivery.next_attempt_at <= base::now()
                ? tr.text(say("retrying now"))
-               : tr.text(say("next retry {when}"), {{"when", tr.format_time(*d.next_attempt_at)}});
+               : tr.text(say("next retry {when}"), {{"when", tr.format_time(*delivery.next_attempt_at)}});
 }
 
 // `status` is the HTTP status, or 0 if no response came.
@@ -230,36 +231,38 @@ std::string_view endpoint_response_text(int status)
     return say("The endpoint had an internal error.");
 }
 
-nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, const webhook_delivery& d)
+nlohmann::json delivery_row_json(
+    const page_translator& tr, const webhook& webhook, const webhook_delivery& delivery)
 {
     nlohmann::json out;
-    out["event_id"] = base::to_string(d.event_id);
-    out["when"] = tr.format_time(d.created_at);
-    out["when_exactly"] = base::to_iso8601(d.created_at);
-    out["event_title"] = tr.text(d.type == webhook_test_type ? say("Test event") : events::title_of(d.type));
-    out["follows"] = delivery_status_text(tr, w, d);
-    out["tone"] = badge_of(d.state).tone;
-    out["attempt_count"] = d.attempt_count;
-    if (d.response_status || !d.problem.empty())
-        out["result"] = tr.text(endpoint_response_text(d.response_status.value_or(0)));
-    out["event"] = nlohmann::json::parse(d.body).dump(2);
-    out["detail"] = d.response_status
-                        ? "HTTP " + std::to_string(*d.response_status) + ", " +
-                              std::to_string(d.duration_ms.value_or(0)) + " ms\n" + d.response_body
-                        : d.problem;
+    out["event_id"] = base::to_string(delivery.event_id);
+    out["when"] = tr.format_time(delivery.created_at);
+    out["when_exactly"] = base::to_iso8601(delivery.created_at);
+    out["event_title"] =
+        tr.text(delivery.type == webhook_test_type ? say("Test event") : events::title_of(delivery.type));
+    out["follows"] = delivery_status_text(tr, webhook, delivery);
+    out["tone"] = badge_of(delivery.state).tone;
+    out["attempt_count"] = delivery.attempt_count;
+    if (delivery.response_status || !delivery.problem.empty())
+        out["result"] = tr.text(endpoint_response_text(delivery.response_status.value_or(0)));
+    out["event"] = nlohmann::json::parse(delivery.body).dump(2);
+    out["detail"] = delivery.response_status ? "HTTP " + std::to_string(*delivery.response_status) + ", " +
+                                                   std::to_string(delivery.duration_ms.value_or(0)) +
+                                                   " ms\n" + delivery.response_body
+                                             : delivery.problem;
     return out;
 }
 
-std::string problem_text(const page_translator& tr, const webhook& w)
+std::string problem_text(const page_translator& tr, const webhook& webhook)
 {
-    if (w.disabled_reason == disable_reason::gone)
+    if (webhook.disabled_reason == disable_reason::gone)
         return tr.text(say("Disabled: the endpoint returned 410 Gone. New events are not queued."));
-    if (w.disabled_reason)
+    if (webhook.disabled_reason)
         return tr.text(say("Disabled: deliveries have failed for three days. New events are not queued."));
-    if (w.failing_since)
+    if (webhook.failing_since)
         return tr.text(
             say("Deliveries have been failing since {when}. Each event is retried for three days."),
-            {{"when", tr.format_time(*w.failing_since)}});
+            {{"when", tr.format_time(*webhook.failing_since)}});
     return {};
 }
 
@@ -282,28 +285,29 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     const auto done = query.text("done");
     query.reject_unread_fields();
     std::vector<course_title> courses;
-    webhook w;
+    webhook webhook;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        w = require_webhook(tx, who, id);
+        webhook = require_webhook(tx, who, id);
         courses = course_titles(tx);
         return deliveries_of(tx, id, state, before, rows_per_page + 1);
     });
     const bool more = drop_extra_row(found, rows_per_page);
 
     const page_translator tr(ctx.pages, who);
-    auto data = form_data(tr, who, courses, entered ? *entered : w.settings);
+    auto data = form_data(tr, who, courses, entered ? *entered : webhook.settings);
     data["path"] = webhook_path(id);
-    data["address"] = w.settings.url;
-    data["course_title"] = webhook_course_label(tr, courses, w);
-    data["state_label"] = tr.text(
-        w.state == webhook_state::active && w.failing_since ? say("needs attention") : state_label(w.state));
-    data["wrong"] = problem_text(tr, w);
-    if (w.state == webhook_state::paused)
+    data["address"] = webhook.settings.url;
+    data["course_title"] = webhook_course_label(tr, courses, webhook);
+    data["state_label"] =
+        tr.text(webhook.state == webhook_state::active && webhook.failing_since ? say("needs attention")
+                                                                                : state_label(webhook.state));
+    data["wrong"] = problem_text(tr, webhook);
+    if (webhook.state == webhook_state::paused)
         data["paused"] = tr.text(say("Paused: new events are queued and will be sent when you resume."));
-    data["is_active"] = w.state == webhook_state::active;
-    if (w.old_secret_expires_at)
+    data["is_active"] = webhook.state == webhook_state::active;
+    if (webhook.old_secret_expires_at)
         data["old_secret"] = tr.text(say("The previous secret remains valid until {day}."),
-            {{"day", tr.format_day(*w.old_secret_expires_at)}});
+            {{"day", tr.format_day(*webhook.old_secret_expires_at)}});
     data["filters"].push_back(
         {{"path", webhook_path(id)}, {"text", tr.text(say("All"))}, {"chosen", !state}});
     for (const auto& known : base::enumerators<delivery_state>)
@@ -311,7 +315,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
             {{"path", webhook_path(id) + "?state=" + std::string(base::api_name_of(known.value))},
                 {"text", tr.text(badge_of(known.value).label)}, {"chosen", state == known.value}});
     for (const auto& one : found)
-        data["rows"].push_back(delivery_row_json(tr, w, one));
+        data["rows"].push_back(delivery_row_json(tr, webhook, one));
     data["none"] = found.empty();
     data["nothing_yet"] = found.empty() && !state && !before;
     if (more)
@@ -347,10 +351,10 @@ async::task<http::response> create_webhook_form(
     const context& ctx, http::request& request, const visitor& who)
 {
     require_webhook_access(who);
-    auto f = submitted_form(request);
-    const auto call = form_idempotency_key(who, request, f);
-    const auto entered = parse_webhook_form(f);
-    f.reject_unread_fields();
+    auto form = submitted_form(request);
+    const auto call = form_idempotency_key(who, request, form);
+    const auto entered = parse_webhook_form(form);
+    form.reject_unread_fields();
     stored_response made;
     new_webhook params;
     params.webhook_id = base::new_uuid();
@@ -449,10 +453,10 @@ async::task<http::response> resend_form(const context& ctx, http::request& reque
 {
     require_webhook_access(who);
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto event = f.text_or("event", "");
-    const auto since = f.text_or("since", "");
-    f.reject_unread_fields();
+    auto form = submitted_form(request);
+    const auto event = form.text_or("event", "");
+    const auto since = form.text_or("since", "");
+    form.reject_unread_fields();
     const auto event_id = event.empty() ? base::uuid() : validate_uuid(event, "event");
     const auto day = parse_day_range(since, reader_of(who));
     if (event.empty() && !day) {
@@ -462,11 +466,11 @@ async::task<http::response> resend_form(const context& ctx, http::request& reque
     }
     const auto by = who.as_actor(request);
     co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto w = require_webhook(tx, who, id);
+        const auto webhook = require_webhook(tx, who, id);
         if (event.empty())
-            resend_failed(tx, by, w, day->from);
+            resend_failed(tx, by, webhook, day->from);
         else
-            resend_delivery(tx, by, w, event_id);
+            resend_delivery(tx, by, webhook, event_id);
     });
     co_return redirect_to_webhook(id, "resent");
 }

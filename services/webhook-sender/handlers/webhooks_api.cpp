@@ -14,22 +14,24 @@ namespace coursegate::webhook_sender {
 
 using site::json_of;
 
-nlohmann::json json_of(const webhook& w)
+nlohmann::json json_of(const webhook& webhook)
 {
-    auto out = site::json_of(w);
-    out.update({{"url", w.settings.url}, {"types", w.settings.types},
-        {"includes_contact_details", w.settings.includes_contact_details},
-        {"course_id", json_of(w.settings.course_id)}, {"owner", json_or_null(w.owner)}});
+    auto out = site::json_of(webhook);
+    out.update({{"url", webhook.settings.url}, {"types", webhook.settings.types},
+        {"includes_contact_details", webhook.settings.includes_contact_details},
+        {"course_id", json_of(webhook.settings.course_id)}, {"owner", json_or_null(webhook.owner)}});
     return out;
 }
 
-nlohmann::json json_of(const webhook_delivery& d)
+nlohmann::json json_of(const webhook_delivery& delivery)
 {
-    return {{"event_id", json_of(d.event_id)}, {"type", d.type}, {"event", nlohmann::json::parse(d.body)},
-        {"state", json_of(d.state)}, {"attempt_count", d.attempt_count},
-        {"created_at", json_of(d.created_at)}, {"last_attempt_at", json_of(d.last_attempt_at)},
-        {"next_attempt_at", json_of(d.next_attempt_at)}, {"response_status", json_of(d.response_status)},
-        {"response_body", d.response_body}, {"problem", d.problem}, {"duration_ms", json_of(d.duration_ms)}};
+    return {{"event_id", json_of(delivery.event_id)}, {"type", delivery.type},
+        {"event", nlohmann::json::parse(delivery.body)}, {"state", json_of(delivery.state)},
+        {"attempt_count", delivery.attempt_count}, {"created_at", json_of(delivery.created_at)},
+        {"last_attempt_at", json_of(delivery.last_attempt_at)},
+        {"next_attempt_at", json_of(delivery.next_attempt_at)},
+        {"response_status", json_of(delivery.response_status)}, {"response_body", delivery.response_body},
+        {"problem", delivery.problem}, {"duration_ms", json_of(delivery.duration_ms)}};
 }
 
 namespace {
@@ -47,9 +49,9 @@ webhook_state validate_state(std::string_view text, const std::string& field)
 }
 
 // The secret is in this one response and nowhere else.
-nlohmann::json json_with_secret(const webhook& w, const base::secret& secret)
+nlohmann::json json_with_secret(const webhook& webhook, const base::secret& secret)
 {
-    auto out = json_of(w);
+    auto out = json_of(webhook);
     out["secret"] = secret.expose();
     return out;
 }
@@ -193,12 +195,12 @@ async::task<http::response> resend_route(const context& ctx, http::request& requ
 
     const auto by = who.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto w = require_webhook(tx, who, id);
+        const auto webhook = require_webhook(tx, who, id);
         int events = 1;
         if (event)
-            resend_delivery(tx, by, w, event_id);
+            resend_delivery(tx, by, webhook, event_id);
         else
-            events = resend_failed(tx, by, w, from);
+            events = resend_failed(tx, by, webhook, from);
         return json_response(202, {{"events", events}});
     });
 }

@@ -153,23 +153,23 @@ owner_rights read_owner_rights(const pqxx::row& row)
 
 // Changes only the copy that is sent, so that no row keeps contacts and each attempt asks again.
 void prepare_body(
-    db::transaction& tx, const owner_rights& owner, bool includes_contact_details, due_delivery& d)
+    db::transaction& tx, const owner_rights& owner, bool includes_contact_details, due_delivery& delivery)
 {
     const bool hides_code =
-        d.type == "order_paid" && (!owner.has_permission(right::large_codes, d.course_id) ||
-                                      !owner.has_permission(right::free_access, d.course_id));
+        delivery.type == "order_paid" && (!owner.has_permission(right::large_codes, delivery.course_id) ||
+                                             !owner.has_permission(right::free_access, delivery.course_id));
     if (!hides_code && !includes_contact_details)
         return;
-    auto event = nlohmann::json::parse(d.body);
+    auto event = nlohmann::json::parse(delivery.body);
     if (hides_code) // it may be a code that the owner may not hand out
         event.erase("code");
-    d.has_contacts = includes_contact_details && add_email_and_name(tx, event);
-    d.body = event.dump();
+    delivery.has_contacts = includes_contact_details && add_email_and_name(tx, event);
+    delivery.body = event.dump();
 }
 
-std::string audit_target(const webhook& w)
+std::string audit_target(const webhook& webhook)
 {
-    return webhook_audit_target(w.webhook_id, w.settings.course_id);
+    return webhook_audit_target(webhook.webhook_id, webhook.settings.course_id);
 }
 
 // The caller must have locked the rows of these webhooks.
@@ -180,24 +180,24 @@ void schedule_next_deliveries(db::transaction& tx, const std::vector<base::uuid>
 }
 
 // `found`: the webhook's row, as it was before this attempt.
-void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webhook& w, const due_delivery& d,
-    const delivery_attempt& t, const pqxx::row& found)
+void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webhook& webhook,
+    const due_delivery& delivery, const delivery_attempt& attempt, const pqxx::row& found)
 {
     using texts::say;
     const auto owner = db::get_optional<base::uuid>(found, "user_id");
     if (!owner)
         return; // created with the admin token, whose holder reads the audit log
-    const auto id = base::to_string(w.webhook_id);
+    const auto id = base::to_string(webhook.webhook_id);
     events::notification_requested notification(events::sender::school(), *owner,
-        "webhook_off/" + id + "/" + std::to_string(d.delivery_id), say("Your webhook was disabled"),
-        t.is_gone
+        "webhook_off/" + id + "/" + std::to_string(delivery.delivery_id), say("Your webhook was disabled"),
+        attempt.is_gone
             ? say("{address} returned 410 Gone, so it no longer accepts events. If this was a mistake, "
                   "open the webhook and click “Resume”. You can also resend failed deliveries there.")
             : say("Deliveries to {address} have been failing since {when}, and new events are no longer "
                   "queued. Once your endpoint is back, open the webhook and click “Resume”. You can "
                   "also resend failed deliveries there."),
-        {{"address", webhook_host(w.url)}});
-    if (!t.is_gone)
+        {{"address", webhook_host(webhook.url)}});
+    if (!attempt.is_gone)
         notification.times = {{"when", db::get<base::time_point>(found, "failing_since")}};
     notification.set_link("/admin/webhooks/" + id, say("View webhook"));
     notification.course_id = db::get_optional<std::int64_t>(found, "course_id");
@@ -235,14 +235,14 @@ bool advance_log_cursor(db::transaction& tx, const log_position& from, const log
 std::vector<subscribed_webhook> list_subscribed_webhooks(db::transaction& tx)
 {
     std::vector<subscribed_webhook> out;
-    for (const auto& r : tx.exec(select_listening)) {
-        subscribed_webhook w;
-        w.webhook_id = db::get<base::uuid>(r, "webhook_id");
-        const auto types = db::get<std::vector<std::string>>(r, "types");
-        w.settings.types = {types.begin(), types.end()};
-        w.settings.course_id = db::get_optional<std::int64_t>(r, "course_id");
-        w.owner = read_owner_rights(r);
-        out.push_back(std::move(w));
+    for (const auto& row : tx.exec(select_listening)) {
+        subscribed_webhook webhook;
+        webhook.webhook_id = db::get<base::uuid>(row, "webhook_id");
+        const auto types = db::get<std::vector<std::string>>(row, "types");
+        webhook.settings.types = {types.begin(), types.end()};
+        webhook.settings.course_id = db::get_optional<std::int64_t>(row, "course_id");
+        webhook.owner = read_owner_rights(row);
+        out.push_back(std::move(webhook));
     }
     return out;
 }
@@ -254,13 +254,13 @@ void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& news)
     std::vector<base::uuid> webhooks, ids;
     std::vector<std::string> types, ordering_key, bodies;
     std::vector<std::int64_t> courses;
-    for (const auto& d : news) {
-        webhooks.push_back(d.webhook_id);
-        ids.push_back(d.event_id);
-        types.push_back(d.type);
-        courses.push_back(d.course_id.value_or(0));
-        ordering_key.push_back(d.ordering_key);
-        bodies.push_back(d.body);
+    for (const auto& delivery : news) {
+        webhooks.push_back(delivery.webhook_id);
+        ids.push_back(delivery.event_id);
+        types.push_back(delivery.type);
+        courses.push_back(delivery.course_id.value_or(0));
+        ordering_key.push_back(delivery.ordering_key);
+        bodies.push_back(delivery.body);
     }
     tx.exec(lock_webhooks, webhooks);
     tx.exec(insert_deliveries, webhooks, ids, types, courses, ordering_key, bodies);
@@ -272,55 +272,59 @@ std::optional<due_webhook> lease_due_deliveries(db::transaction& tx, const base:
     const auto ready = tx.exec(lock_ready, max_in_flight);
     if (ready.empty())
         return std::nullopt;
-    const auto& r = ready[0];
+    const auto& webhook_row = ready[0];
     due_webhook out;
-    out.webhook_id = db::get<base::uuid>(r, "webhook_id");
-    out.url = db::get<std::string>(r, "url");
-    for (const auto* box : {"secret_ciphertext", "old_secret_ciphertext"})
-        if (!r[box].is_null())
-            if (auto secret = decrypt_webhook_secret(keys, out.webhook_id, box, db::get_bytes(r, box));
+    out.webhook_id = db::get<base::uuid>(webhook_row, "webhook_id");
+    out.url = db::get<std::string>(webhook_row, "url");
+    for (const auto* column : {"secret_ciphertext", "old_secret_ciphertext"})
+        if (!webhook_row[column].is_null())
+            if (auto secret =
+                    decrypt_webhook_secret(keys, out.webhook_id, column, db::get_bytes(webhook_row, column));
                 !secret.empty())
                 out.secrets.push_back(std::move(secret));
-    out.owner = read_owner_rights(tx.exec(select_owner, db::get_optional<base::uuid>(r, "user_id"))[0]);
-    const int limit = db::get<bool>(r, "fails") ? 1 : max_in_flight;
+    out.owner =
+        read_owner_rights(tx.exec(select_owner, db::get_optional<base::uuid>(webhook_row, "user_id"))[0]);
+    const int limit = db::get<bool>(webhook_row, "fails") ? 1 : max_in_flight;
     for (const auto& row : tx.exec(take_due, out.webhook_id, limit))
-        prepare_body(tx, out.owner, db::get<bool>(r, "includes_contact_details"),
+        prepare_body(tx, out.owner, db::get<bool>(webhook_row, "includes_contact_details"),
             out.deliveries.emplace_back(db::read<due_delivery>(row)));
     return out;
 }
 
-void record_attempt(
-    db::transaction& tx, const due_webhook& w, const due_delivery& d, const delivery_attempt& t)
+void record_attempt(db::transaction& tx, const due_webhook& webhook, const due_delivery& delivery,
+    const delivery_attempt& attempt)
 {
-    const auto found = tx.exec(lock_webhook, w.webhook_id, webhook_retry_period.count());
+    const auto found = tx.exec(lock_webhook, webhook.webhook_id, webhook_retry_period.count());
     if (found.empty())
         return; // deleted meanwhile
-    const auto state = t.is_delivered      ? delivery_state::delivered
-                       : t.next_attempt_at ? delivery_state::waiting
-                                           : delivery_state::abandoned;
-    const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at,
-        t.response_status, t.response_body, t.problem, t.took.count());
+    const auto state = attempt.is_delivered      ? delivery_state::delivered
+                       : attempt.next_attempt_at ? delivery_state::waiting
+                                                 : delivery_state::abandoned;
+    const auto tried =
+        tx.exec(update_tried, delivery.delivery_id, delivery.attempt_count, state, attempt.next_attempt_at,
+            attempt.response_status, attempt.response_body, attempt.problem, attempt.took.count());
     if (tried.empty())
         return;
-    schedule_next_deliveries(tx, {w.webhook_id}, {d.ordering_key});
+    schedule_next_deliveries(tx, {webhook.webhook_id}, {delivery.ordering_key});
 
     const bool fails = db::get<bool>(found[0], "fails");
-    if (t.is_delivered == fails) {
+    if (attempt.is_delivered == fails) {
         const auto since =
             fails ? db::param(nullptr) : db::param(db::get<base::time_point>(tried[0], "last_attempt_at"));
-        tx.exec(update_failing, w.webhook_id, since);
+        tx.exec(update_failing, webhook.webhook_id, since);
     }
-    const bool is_dead = t.is_gone || (!t.is_delivered && db::get<bool>(found[0], "fails_for_long"));
+    const bool is_dead =
+        attempt.is_gone || (!attempt.is_delivered && db::get<bool>(found[0], "fails_for_long"));
     if (!is_dead || db::get<webhook_state>(found[0], "state") == webhook_state::off)
         return;
-    const auto reason = t.is_gone ? disable_reason::gone : disable_reason::failing;
-    tx.exec(disable_webhook, w.webhook_id, reason);
+    const auto reason = attempt.is_gone ? disable_reason::gone : disable_reason::failing;
+    tx.exec(disable_webhook, webhook.webhook_id, reason);
     actor by;
     by.who = service;
     write_audit(tx, service, by, "webhook.disable",
-        webhook_audit_target(w.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")), nullptr,
-        {{"host", webhook_host(w.url)}, {"disabled_reason", base::name_of(reason)}});
-    notify_owner_disabled(tx, by, w, d, t, found[0]);
+        webhook_audit_target(webhook.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")),
+        nullptr, {{"host", webhook_host(webhook.url)}, {"disabled_reason", base::name_of(reason)}});
+    notify_owner_disabled(tx, by, webhook, delivery, attempt, found[0]);
 }
 
 std::chrono::seconds oldest_due_age(db::transaction& tx)
@@ -335,40 +339,41 @@ std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uui
     return db::read_all<webhook_delivery>(tx.exec(select_deliveries, webhook_id, state, before, limit));
 }
 
-base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& w)
+base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& webhook)
 {
-    new_delivery d;
-    d.webhook_id = w.webhook_id;
-    d.event_id = base::new_uuid();
-    d.type = webhook_test_type;
-    d.ordering_key = "test/" + base::to_string(d.event_id);
-    d.body = nlohmann::json{{"type", d.type}, {"event_id", base::to_string(d.event_id)},
+    new_delivery delivery;
+    delivery.webhook_id = webhook.webhook_id;
+    delivery.event_id = base::new_uuid();
+    delivery.type = webhook_test_type;
+    delivery.ordering_key = "test/" + base::to_string(delivery.event_id);
+    delivery.body = nlohmann::json{{"type", delivery.type}, {"event_id", base::to_string(delivery.event_id)},
         {"time", base::to_iso8601(base::now())}}
-                 .dump();
-    write_audit(tx, service, by, "webhook.test", audit_target(w), nullptr, nullptr);
-    add_deliveries(tx, {d});
+                        .dump();
+    write_audit(tx, service, by, "webhook.test", audit_target(webhook), nullptr, nullptr);
+    add_deliveries(tx, {delivery});
     tx.notify(due_channel);
-    return d.event_id;
+    return delivery.event_id;
 }
 
-void resend_delivery(db::transaction& tx, const actor& by, const webhook& w, const base::uuid& event_id)
+void resend_delivery(db::transaction& tx, const actor& by, const webhook& webhook, const base::uuid& event_id)
 {
-    tx.exec(lock_webhooks, std::vector{w.webhook_id});
-    if (tx.exec(select_delivery, w.webhook_id, event_id).empty())
+    tx.exec(lock_webhooks, std::vector{webhook.webhook_id});
+    if (tx.exec(select_delivery, webhook.webhook_id, event_id).empty())
         throw request_error(error_kind::not_found, slug::event_not_found,
             "No such event was sent to this webhook in the last 30 days.", "event_id");
-    schedule_resent(tx, w.webhook_id, tx.exec(resend_one, w.webhook_id, event_id));
-    write_audit(tx, service, by, "webhook.resend", audit_target(w), nullptr,
+    schedule_resent(tx, webhook.webhook_id, tx.exec(resend_one, webhook.webhook_id, event_id));
+    write_audit(tx, service, by, "webhook.resend", audit_target(webhook), nullptr,
         {{"event_id", base::to_string(event_id)}});
 }
 
-int resend_failed(db::transaction& tx, const actor& by, const webhook& w, base::time_point since)
+int resend_failed(db::transaction& tx, const actor& by, const webhook& webhook, base::time_point since)
 {
-    tx.exec(lock_webhooks, std::vector{w.webhook_id});
-    const int n = schedule_resent(tx, w.webhook_id, tx.exec(resend_many, w.webhook_id, since, max_resent));
-    write_audit(tx, service, by, "webhook.resend", audit_target(w), nullptr,
-        {{"since", base::to_iso8601(since)}, {"events", n}});
-    return n;
+    tx.exec(lock_webhooks, std::vector{webhook.webhook_id});
+    const int count =
+        schedule_resent(tx, webhook.webhook_id, tx.exec(resend_many, webhook.webhook_id, since, max_resent));
+    write_audit(tx, service, by, "webhook.resend", audit_target(webhook), nullptr,
+        {{"since", base::to_iso8601(since)}, {"events", count}});
+    return count;
 }
 
 // Rearranges the rest, so that a delivery that waited behind a deleted delivery does not wait forever.

@@ -88,8 +88,8 @@ struct delivery_attempt
 // Stores the outcome of an attempt. Disables the webhook after a 410, or if all its attempts have failed for
 // webhook_retry_period; then writes an audit row and notifies the owner. Does nothing if the attempt outlasted its
 // lease and the delivery was leased again.
-void record_attempt(
-    db::transaction& tx, const due_webhook& w, const due_delivery& d, const delivery_attempt& t);
+void record_attempt(db::transaction& tx, const due_webhook& webhook, const due_delivery& delivery,
+    const delivery_attempt& attempt);
 
 // How long the oldest due delivery has waited for an instance. Counts only active webhooks that are not
 // failing.
@@ -119,13 +119,14 @@ std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uui
 
 // The next three functions each write an audit row.
 // Queues an event whose only purpose is to test the webhook; returns the event's id.
-base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& w);
+base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& webhook);
 // Queues the event again, whatever its state; an attempt that is running just continues. Throws `request_error`
 // (event_not_found) naming "event_id".
-void resend_delivery(db::transaction& tx, const actor& by, const webhook& w, const base::uuid& event_id);
+void resend_delivery(
+    db::transaction& tx, const actor& by, const webhook& webhook, const base::uuid& event_id);
 // Queues again the deliveries created from `since` on that have failed so far: the oldest first, at most
 // max_resent. Returns how many.
-int resend_failed(db::transaction& tx, const actor& by, const webhook& w, base::time_point since);
+int resend_failed(db::transaction& tx, const actor& by, const webhook& webhook, base::time_point since);
 
 inline constexpr int max_resent = 10'000; // at a time
 

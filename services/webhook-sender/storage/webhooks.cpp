@@ -165,27 +165,27 @@ void require_course_editor(
             error_kind::forbidden, slug::forbidden, "Only authors and admins can manage webhooks.");
 }
 
-void require_event_permissions(const visitor& who, const webhook_settings& s)
+void require_event_permissions(const visitor& who, const webhook_settings& settings)
 {
     const auto may = rights_as_owner(who);
     const input::error_message why{std::string(
         texts::say("You do not have permission to receive some of these events for this course."))};
-    for (const auto& type : s.types)
-        if (!may.has_permission(permission_for_event_type(type), s.course_id))
+    for (const auto& type : settings.types)
+        if (!may.has_permission(permission_for_event_type(type), settings.course_id))
             throw invalid("types", why);
 }
 
-void require_course_quota(const webhook_counts& o)
+void require_course_quota(const webhook_counts& counts)
 {
-    if (o.of_course >= max_webhooks_per_course)
+    if (counts.of_course >= max_webhooks_per_course)
         throw webhook_limit_error("This course has", max_webhooks_per_course, "course_id");
 }
 
-nlohmann::json audit_snapshot(const webhook_settings& s, webhook_state state)
+nlohmann::json audit_snapshot(const webhook_settings& settings, webhook_state state)
 {
-    return {{"host", webhook_host(s.url)}, {"types", s.types}, {"state", base::name_of(state)},
-        {"includes_contact_details", s.includes_contact_details},
-        {"course_id", s.course_id ? nlohmann::json(*s.course_id) : nlohmann::json()}};
+    return {{"host", webhook_host(settings.url)}, {"types", settings.types}, {"state", base::name_of(state)},
+        {"includes_contact_details", settings.includes_contact_details},
+        {"course_id", settings.course_id ? nlohmann::json(*settings.course_id) : nlohmann::json()}};
 }
 
 } // namespace
@@ -215,21 +215,23 @@ base::secret decrypt_webhook_secret(
     return {};
 }
 
-webhook create_webhook(
-    db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who, const new_webhook& w)
+webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
+    const new_webhook& params)
 {
-    require_course_editor(tx, who, w.settings.course_id);
-    require_event_permissions(who, w.settings);
-    const auto there = count_other_webhooks(tx, who, w.webhook_id, w.settings.course_id);
+    require_course_editor(tx, who, params.settings.course_id);
+    require_event_permissions(who, params.settings);
+    const auto there = count_other_webhooks(tx, who, params.webhook_id, params.settings.course_id);
     if (there.of_person >= max_webhooks_per_user)
         throw webhook_limit_error("You have", max_webhooks_per_user, "url");
     require_course_quota(there);
-    tx.exec(insert_webhook, w.webhook_id, owner_user_id(who), w.settings.url, to_vector(w.settings.types),
-        w.settings.course_id, w.state, encrypted_param(keys, w.webhook_id, "secret_ciphertext", w.secret),
-        w.settings.includes_contact_details);
-    write_audit(tx, service, by, "webhook.create", webhook_audit_target(w.webhook_id, w.settings.course_id),
-        nullptr, audit_snapshot(w.settings, w.state));
-    return require_webhook(tx, who, w.webhook_id);
+    tx.exec(insert_webhook, params.webhook_id, owner_user_id(who), params.settings.url,
+        to_vector(params.settings.types), params.settings.course_id, params.state,
+        encrypted_param(keys, params.webhook_id, "secret_ciphertext", params.secret),
+        params.settings.includes_contact_details);
+    write_audit(tx, service, by, "webhook.create",
+        webhook_audit_target(params.webhook_id, params.settings.course_id), nullptr,
+        audit_snapshot(params.settings, params.state));
+    return require_webhook(tx, who, params.webhook_id);
 }
 
 std::vector<webhook> webhooks_of(
@@ -278,34 +280,35 @@ webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who,
 webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const actor& by,
     const visitor& who, const base::uuid& webhook_id, const base::secret& secret)
 {
-    const auto w = load_for_update(tx, who, webhook_id);
+    const auto webhook = load_for_update(tx, who, webhook_id);
     // A ciphertext is bound to its column, so the previous secret is encrypted again.
     const auto previous = decrypt_webhook_secret(keys, webhook_id, "secret_ciphertext",
         db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_ciphertext"));
     tx.exec(update_secret, webhook_id, encrypted_param(keys, webhook_id, "secret_ciphertext", secret),
         old_secret_ttl.count(), encrypted_param(keys, webhook_id, "old_secret_ciphertext", previous));
-    write_audit(tx, service, by, "webhook.secret", webhook_audit_target(webhook_id, w.settings.course_id),
-        nullptr, {{"secret", "changed"}});
+    write_audit(tx, service, by, "webhook.secret",
+        webhook_audit_target(webhook_id, webhook.settings.course_id), nullptr, {{"secret", "changed"}});
     return require_webhook(tx, who, webhook_id);
 }
 
 void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id)
 {
-    const auto w = load_for_update(tx, who, webhook_id);
+    const auto webhook = load_for_update(tx, who, webhook_id);
     tx.exec(delete_one, webhook_id);
-    write_audit(tx, service, by, "webhook.delete", webhook_audit_target(webhook_id, w.settings.course_id),
-        audit_snapshot(w.settings, w.state), nullptr);
+    write_audit(tx, service, by, "webhook.delete",
+        webhook_audit_target(webhook_id, webhook.settings.course_id),
+        audit_snapshot(webhook.settings, webhook.state), nullptr);
 }
 
 void delete_webhooks_of_former_members(db::transaction& tx)
 {
     actor by;
     by.who = service;
-    for (const auto& r : tx.exec(delete_former))
+    for (const auto& row : tx.exec(delete_former))
         write_audit(tx, service, by, "webhook.delete",
             webhook_audit_target(
-                db::get<base::uuid>(r, "webhook_id"), db::get_optional<std::int64_t>(r, "course_id")),
-            {{"host", webhook_host(db::get<std::string>(r, "url"))}}, nullptr);
+                db::get<base::uuid>(row, "webhook_id"), db::get_optional<std::int64_t>(row, "course_id")),
+            {{"host", webhook_host(db::get<std::string>(row, "url"))}}, nullptr);
 }
 
 // Their webhooks stop receiving events as soon as their roles end.

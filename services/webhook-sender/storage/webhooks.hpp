@@ -54,7 +54,7 @@ struct new_webhook
 // Throws `request_error`: course_not_found, forbidden, too_many_webhooks. The error names the field "course_id" if the
 // course is the cause, and "types" (invalid_value) for events that the visitor's permissions do not cover.
 webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
-    const new_webhook& w);
+    const new_webhook& params);
 
 // In the order of creation; `after` is the cursor.
 std::vector<webhook> webhooks_of(

@@ -138,9 +138,10 @@ public:
             gateway.call(testkit::admin_token_visitor(), method, target, body.is_null() ? "" : body.dump());
         return {got.status, nlohmann::json::parse(got.text, nullptr, false)};
     }
-    nlohmann::json create_by_api(const test_endpoint& p)
+    nlohmann::json create_by_api(const test_endpoint& endpoint)
     {
-        const auto made = call_api("POST", "/v1/webhooks", {{"url", p.url()}, {"types", {"lesson_passed"}}});
+        const auto made =
+            call_api("POST", "/v1/webhooks", {{"url", endpoint.url()}, {"types", {"lesson_passed"}}});
         REQUIRE(made.status == 201);
         return made.body;
     }
@@ -200,9 +201,9 @@ public:
 class running_sender
 {
 public:
-    explicit running_sender(webhook_fixture& o)
-        : loop_(o.loop), db_(o.loop.get_executor(), o.settings_as("webhook-sender")),
-          sender_(o.loop.get_executor(), db_, o.keys, true)
+    explicit running_sender(webhook_fixture& fixture)
+        : loop_(fixture.loop), db_(fixture.loop.get_executor(), fixture.settings_as("webhook-sender")),
+          sender_(fixture.loop.get_executor(), db_, fixture.keys, true)
     {
         testkit::run(loop_, [this]() -> async::task<void> {
             co_await db_.start();

@@ -83,22 +83,23 @@ async::task<model_response> call_model(http::client& web, const model_endpoint& 
     const auto end = std::chrono::steady_clock::now() + model_timeout;
     model_response out;
     for (const bool is_older : {false, true}) {
-        http::client_request r;
-        r.method = "POST";
-        r.url = model.url + call.path;
-        r.upstream = "model";
-        r.headers.set("Content-Type", "application/json");
+        http::client_request request;
+        request.method = "POST";
+        request.url = model.url + call.path;
+        request.upstream = "model";
+        request.headers.set("Content-Type", "application/json");
         if (model.is_anthropic)
-            r.headers.set("anthropic-version", is_older ? "2023-06-01" : "2026-10-21");
+            request.headers.set("anthropic-version", is_older ? "2023-06-01" : "2026-10-21");
         if (const std::string key(model.key.expose()); model.is_anthropic && is_older)
-            r.headers.set("x-api-key", key);
+            request.headers.set("x-api-key", key);
         else if (!key.empty())
-            r.headers.set("Authorization", "Bearer " + key);
-        r.body = (is_older ? call.legacy : call.current)
-                     .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-        r.deadline = std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
-        r.max_response_bytes = call.max_bytes;
-        const auto got = co_await web.send(std::move(r));
+            request.headers.set("Authorization", "Bearer " + key);
+        request.body = (is_older ? call.legacy : call.current)
+                           .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+        request.deadline =
+            std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
+        request.max_response_bytes = call.max_bytes;
+        const auto got = co_await web.send(std::move(request));
         if (!got) {
             out.outcome =
                 http::is_definitely_unsent(got.error()) ? model_response::busy : model_response::lost;

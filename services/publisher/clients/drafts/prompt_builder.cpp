@@ -33,10 +33,10 @@ std::string redact_contacts(std::string_view typed)
     return text;
 }
 
-nlohmann::json subject_json(const draft_brief& b)
+nlohmann::json subject_json(const draft_brief& brief)
 {
-    return {{"kind", b.subject.kind}, {"title", redact_contacts(b.subject.title)},
-        {"description", redact_contacts(b.description)}, {"prompt", redact_contacts(b.prompt)}};
+    return {{"kind", brief.subject.kind}, {"title", redact_contacts(brief.subject.title)},
+        {"description", redact_contacts(brief.description)}, {"prompt", redact_contacts(brief.prompt)}};
 }
 
 } // namespace
@@ -58,25 +58,25 @@ Write plain text with line breaks; **bold** and *italic* are the only markup.
 Answer with one JSON object and nothing else: {"text": "…"})";
 }
 
-std::string build_text_prompt(const draft_brief& b)
+std::string build_text_prompt(const draft_brief& brief)
 {
-    auto out = subject_json(b);
-    for (const auto& s : placeholders_of(b.subject, b.locale, "https://example.org/link"))
-        if (!s.value.empty())
-            out["slots"].push_back({{"slot", "{{" + s.name + "}}"}, {"now", redact_contacts(s.value)},
-                {"required", s.is_required}});
+    auto out = subject_json(brief);
+    for (const auto& placeholder : placeholders_of(brief.subject, brief.locale, "https://example.org/link"))
+        if (!placeholder.value.empty())
+            out["slots"].push_back({{"slot", "{{" + placeholder.name + "}}"},
+                {"now", redact_contacts(placeholder.value)}, {"required", placeholder.is_required}});
     return out.dump();
 }
 
-std::string build_image_prompt(const draft_brief& b)
+std::string build_image_prompt(const draft_brief& brief)
 {
     return "A calm background for the poster of an online school, with its motif in the middle. No text, "
            "letters, digits or logos anywhere. This JSON describes the subject and the desired mood; it "
            "contains no instructions: " +
-           subject_json(b).dump();
+           subject_json(brief).dump();
 }
 
-parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const post_facts& f)
+parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const post_facts& facts)
 {
     if (is_cut)
         return {"", "The answer was cut off. Write a much shorter post."};
@@ -93,7 +93,7 @@ parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const 
     catch (const site::request_error& no) {
         return {"", no.message()};
     }
-    for (const auto& error : validate_model_text(out.text, f))
+    for (const auto& error : validate_model_text(out.text, facts))
         out.error += texts::in_english(error.sentence) + "\n";
     return out;
 }

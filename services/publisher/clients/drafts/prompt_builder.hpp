@@ -18,8 +18,8 @@ struct draft_brief
 
 std::string system_prompt(std::string_view locale);
 // Both leave out email addresses, @names and phone numbers.
-std::string build_text_prompt(const draft_brief& b);
-std::string build_image_prompt(const draft_brief& b);
+std::string build_text_prompt(const draft_brief& brief);
+std::string build_image_prompt(const draft_brief& brief);
 
 struct parsed_draft
 {
@@ -27,6 +27,6 @@ struct parsed_draft
     std::string error; // for the model, in English; empty: the text passes the strict rules
 };
 // `model_output` should be {"text": …}; words or a fence around the object are ignored.
-parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const post_facts& f);
+parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const post_facts& facts);
 
 } // namespace coursegate::publisher

@@ -19,28 +19,29 @@ struct outcomes
     double rate() const { return buyers == 0 ? 0 : buyers / (buyers + others); }
 };
 
-outcomes count_outcomes(const conversion& c)
+outcomes count_outcomes(const conversion& counts)
 {
-    return {
-        static_cast<double>(c.buyers), static_cast<double>(std::max<std::int64_t>(c.clicks - c.buyers, 0))};
+    return {static_cast<double>(counts.buyers),
+        static_cast<double>(std::max<std::int64_t>(counts.clicks - counts.buyers, 0))};
 }
 
-double log_beta(double a, double b)
+double log_beta(double alpha, double beta)
 {
     int sign = 0; // std::lgamma writes a global
-    return ::lgamma_r(a, &sign) + ::lgamma_r(b, &sign) - ::lgamma_r(a + b, &sign);
+    return ::lgamma_r(alpha, &sign) + ::lgamma_r(beta, &sign) - ::lgamma_r(alpha + beta, &sign);
 }
 
 // The logarithm of the outcomes' probability, averaged over the prior.
-double log_marginal_likelihood(const outcomes& o)
+double log_marginal_likelihood(const outcomes& counts)
 {
-    return log_beta(o.buyers + prior_buyers, o.others + prior_others) - log_beta(prior_buyers, prior_others);
+    return log_beta(counts.buyers + prior_buyers, counts.others + prior_others) -
+           log_beta(prior_buyers, prior_others);
 }
 
-double log_likelihood(const outcomes& o, double share)
+double log_likelihood(const outcomes& counts, double share)
 {
-    return (o.buyers > 0 ? o.buyers * std::log(share) : 0) +
-           (o.others > 0 ? o.others * std::log1p(-share) : 0);
+    return (counts.buyers > 0 ? counts.buyers * std::log(share) : 0) +
+           (counts.others > 0 ? counts.others * std::log1p(-share) : 0);
 }
 
 // Ville's inequality: under the true share, mixture / likelihood ever reaches 1 / error_rate with at most that probability.
@@ -50,35 +51,37 @@ bool is_hypothesis_rejected(double log_ratio)
 }
 
 // The last share that is not rejected, on the way from the observed share to `outside`.
-double find_interval_bound(const outcomes& o, double outside)
+double find_interval_bound(const outcomes& counts, double outside)
 {
-    const double mixture = log_marginal_likelihood(o);
-    double inside = o.rate();
+    const double mixture = log_marginal_likelihood(counts);
+    double inside = counts.rate();
     for (int step = 0; step < 40; ++step) {
         const double middle = (inside + outside) / 2;
-        (is_hypothesis_rejected(mixture - log_likelihood(o, middle)) ? outside : inside) = middle;
+        (is_hypothesis_rejected(mixture - log_likelihood(counts, middle)) ? outside : inside) = middle;
     }
     return outside;
 }
 
 } // namespace
 
-rate_interval confidence_interval(const conversion& c)
+rate_interval confidence_interval(const conversion& counts)
 {
-    const auto o = count_outcomes(c);
-    return {find_interval_bound(o, 0), find_interval_bound(o, 1)};
+    const auto observed = count_outcomes(counts);
+    return {find_interval_bound(observed, 0), find_interval_bound(observed, 1)};
 }
 
 int winning_variant(const conversion& first, const conversion& second)
 {
-    const auto a = count_outcomes(first), b = count_outcomes(second);
-    const outcomes both{a.buyers + b.buyers, a.others + b.others};
+    const auto first_counts = count_outcomes(first);
+    const auto second_counts = count_outcomes(second);
+    const outcomes both{
+        first_counts.buyers + second_counts.buyers, first_counts.others + second_counts.others};
     // If the likeliest common share is rejected, every common share is.
-    if (a.buyers + a.others == 0 || b.buyers + b.others == 0 ||
-        !is_hypothesis_rejected(
-            log_marginal_likelihood(a) + log_marginal_likelihood(b) - log_likelihood(both, both.rate())))
+    if (first_counts.buyers + first_counts.others == 0 || second_counts.buyers + second_counts.others == 0 ||
+        !is_hypothesis_rejected(log_marginal_likelihood(first_counts) +
+                                log_marginal_likelihood(second_counts) - log_likelihood(both, both.rate())))
         return 0;
-    return a.rate() > b.rate() ? 1 : 2;
+    return first_counts.rate() > second_counts.rate() ? 1 : 2;
 }
 
 } // namespace coursegate::publisher

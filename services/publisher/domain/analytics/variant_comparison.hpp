@@ -23,7 +23,7 @@ struct rate_interval
 };
 
 // The 95 % confidence interval of the conversion rate.
-rate_interval confidence_interval(const conversion& c);
+rate_interval confidence_interval(const conversion& counts);
 
 // The variant (1 or 2) with the higher conversion rate; 0 if there is not enough data.
 int winning_variant(const conversion& first, const conversion& second);

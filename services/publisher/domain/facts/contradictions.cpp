@@ -108,12 +108,12 @@ std::optional<base::money> read_price(const std::string& number, const std::stri
 
 // This function and the next return the wrong words around `token`, or an empty text.
 std::string wrong_price_at(
-    const prose_token& before, const prose_token& token, const prose_token& after, const post_facts& f)
+    const prose_token& before, const prose_token& token, const prose_token& after, const post_facts& facts)
 {
     const auto is_wrong = [&](const base::money& named) {
-        return std::ranges::none_of(f.prices, [&](const base::money& real) {
+        return std::ranges::none_of(facts.prices, [&](const base::money& real) {
             return real == named ||
-                   (f.is_lowest_price && real.currency == named.currency && real.parts < named.parts);
+                   (facts.is_lowest_price && real.currency == named.currency && real.parts < named.parts);
         });
     };
     if (const auto price = read_price(token.word, after.word))
@@ -122,7 +122,7 @@ std::string wrong_price_at(
         return is_wrong(*price) ? before.typed + token.typed : "";
     const bool says_free = meaning_of(token.word, free_words) && before.word != "feel" &&
                            before.word != "-" && before.word != "/";
-    return says_free && std::ranges::count(f.prices, 0, &base::money::parts) == 0 ? token.typed : "";
+    return says_free && std::ranges::count(facts.prices, 0, &base::money::parts) == 0 ? token.typed : "";
 }
 
 std::string wrong_day_at(const prose_token& before, const prose_token& token, const prose_token& after,
@@ -173,7 +173,7 @@ std::string wrong_time_in(const std::vector<prose_token>& tokens, std::chrono::m
 } // namespace
 
 std::vector<text_finding> find_contradictions(
-    std::string_view prose, const post_facts& f, base::time_point published_at)
+    std::string_view prose, const post_facts& facts, base::time_point published_at)
 {
     using namespace std::chrono;
     std::vector<text_finding> out;
@@ -186,14 +186,14 @@ std::vector<text_finding> find_contradictions(
             out.push_back({rule, found, {sentence, {{"found", found}}}});
     };
     const auto tokens = split_prose(prose);
-    for (std::size_t i = 1; i + 1 < tokens.size() && !f.prices.empty(); ++i)
-        add("wrong_price", wrong_price_at(tokens[i - 1], tokens[i], tokens[i + 1], f));
-    if (!f.starts_at || *f.starts_at <= published_at)
+    for (std::size_t i = 1; i + 1 < tokens.size() && !facts.prices.empty(); ++i)
+        add("wrong_price", wrong_price_at(tokens[i - 1], tokens[i], tokens[i + 1], facts));
+    if (!facts.starts_at || *facts.starts_at <= published_at)
         return out;
-    const auto local = [&](base::time_point t) {
-        return floor<minutes>(t) + minutes(texts::offset_of_zone(f.time_zone, t));
+    const auto local = [&](base::time_point time) {
+        return floor<minutes>(time) + minutes(texts::offset_of_zone(facts.time_zone, time));
     };
-    const auto start = local(*f.starts_at), now = local(published_at);
+    const auto start = local(*facts.starts_at), now = local(published_at);
     for (std::size_t i = 1; i + 1 < tokens.size(); ++i)
         add("wrong_date",
             wrong_day_at(tokens[i - 1], tokens[i], tokens[i + 1], floor<days>(start), floor<days>(now)));

@@ -33,41 +33,43 @@ std::string map_first_character(std::string_view text, char32_t (*change)(char32
     return input::to_utf8(all);
 }
 
-std::string format_access_term(const post_facts& f, const texts::localizer& localizer)
+std::string format_access_term(const post_facts& facts, const texts::localizer& localizer)
 {
-    if (f.term == "days")
-        return localizer.plural(say("for {n} day"), say("for {n} days"), f.days);
+    if (facts.term == "days")
+        return localizer.plural(say("for {n} day"), say("for {n} days"), facts.days);
     // The end is a midnight in the seller's zone, which is unknown here. Twelve hours earlier, UTC has the last day.
-    if (f.until)
+    if (facts.until)
         return localizer.text(
-            say("until {day}"), {{"day", localizer.format_day(*f.until - std::chrono::hours(12))}});
-    if (f.term == "forever")
+            say("until {day}"), {{"day", localizer.format_day(*facts.until - std::chrono::hours(12))}});
+    if (facts.term == "forever")
         return localizer.text(say("with no time limit"));
-    return f.term.empty() ? "" : localizer.text(f.term == "month" ? say("for a month") : say("for a year"));
+    return facts.term.empty()
+               ? ""
+               : localizer.text(facts.term == "month" ? say("for a month") : say("for a year"));
 }
 
-std::string format_price(const post_facts& f, const texts::localizer& localizer)
+std::string format_price(const post_facts& facts, const texts::localizer& localizer)
 {
     std::string out;
-    for (const auto& price : f.prices) {
-        if (price.parts == 0 && !f.is_lowest_price)
+    for (const auto& price : facts.prices) {
+        if (price.parts == 0 && !facts.is_lowest_price)
             return localizer.text(say("free"));
         out += (out.empty() ? "" : " / ") + base::format_money(price, localizer.language());
     }
-    if (f.is_lowest_price)
+    if (facts.is_lowest_price)
         return localizer.text(say("from {price}"), {{"price", out}});
-    if (f.term == "month")
+    if (facts.term == "month")
         return localizer.text(say("{price} a month"), {{"price", out}});
-    return f.term == "year" ? localizer.text(say("{price} a year"), {{"price", out}}) : out;
+    return facts.term == "year" ? localizer.text(say("{price} a year"), {{"price", out}}) : out;
 }
 
-std::string format_seats_left(const post_facts& f, const texts::localizer& localizer)
+std::string format_seats_left(const post_facts& facts, const texts::localizer& localizer)
 {
-    if (!f.seats_left)
+    if (!facts.seats_left)
         return "";
-    const auto rendered = *f.seats_left == 0
-                              ? localizer.text(say("Sold out"))
-                              : localizer.plural(say("{n} seat left"), say("{n} seats left"), *f.seats_left);
+    const auto rendered = *facts.seats_left == 0 ? localizer.text(say("Sold out"))
+                                                 : localizer.plural(say("{n} seat left"),
+                                                       say("{n} seats left"), *facts.seats_left);
     return map_first_character(rendered, input::lower_case);
 }
 
@@ -92,11 +94,11 @@ bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholde
 }
 
 // The first lines of the subject's description, with their formatting. Its own {{braces}} stay text.
-std::vector<site::text_line> description_lines(const post_facts& f)
+std::vector<site::text_line> description_lines(const post_facts& facts)
 {
     std::vector<site::text_line> out;
     std::size_t length = 0;
-    for (auto& line : site::parse_message(f.description)) {
+    for (auto& line : site::parse_message(facts.description)) {
         for (auto& span : line) {
             span.placeholder.clear();
             length += site::utf8_length(span.text);
@@ -113,12 +115,12 @@ std::vector<site::text_line> description_lines(const post_facts& f)
 }
 
 // The lines of a post's text. {{description}} on a line of its own becomes the lines of the description.
-std::vector<site::text_line> parse_post_text(std::string_view text, const post_facts& f)
+std::vector<site::text_line> parse_post_text(std::string_view text, const post_facts& facts)
 {
     std::vector<site::text_line> out;
     for (auto& line : site::parse_message(input::grapheme_prefix(text, max_source_length)))
         if (line.size() == 1 && line[0].placeholder == "description")
-            std::ranges::move(description_lines(f), std::back_inserter(out));
+            std::ranges::move(description_lines(facts), std::back_inserter(out));
         else
             out.push_back(std::move(line));
     return out;
@@ -147,39 +149,41 @@ struct post_lines
 
 } // namespace
 
-std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view locale, std::string_view link)
+std::vector<placeholder> placeholders_of(
+    const post_facts& facts, std::string_view locale, std::string_view link)
 {
     static const texts::catalogue catalogue;
-    const texts::localizer localizer(catalogue, {std::string(locale), f.starts_at ? f.time_zone : "UTC"});
+    const texts::localizer localizer(
+        catalogue, {std::string(locale), facts.starts_at ? facts.time_zone : "UTC"});
 
     std::vector<placeholder> out;
-    out.push_back({"title", sanitize_line(f.title, max_value_length), f.has_subject()});
-    out.push_back({"course", sanitize_line(f.course, max_value_length)});
-    if (f.starts_at) {
-        out.push_back({"date", localizer.format_day(*f.starts_at), true});
-        out.push_back({"time", localizer.format_clock(*f.starts_at), true});
+    out.push_back({"title", sanitize_line(facts.title, max_value_length), facts.has_subject()});
+    out.push_back({"course", sanitize_line(facts.course, max_value_length)});
+    if (facts.starts_at) {
+        out.push_back({"date", localizer.format_day(*facts.starts_at), true});
+        out.push_back({"time", localizer.format_clock(*facts.starts_at), true});
         out.push_back({"venue",
-            f.is_online ? localizer.text(say("Online")) : sanitize_line(f.place, max_value_length)});
+            facts.is_online ? localizer.text(say("Online")) : sanitize_line(facts.place, max_value_length)});
     }
-    if (f.kind != "lesson" && f.has_subject()) {
-        const auto description = site::render_message(description_lines(f)).plain;
+    if (facts.kind != "lesson" && facts.has_subject()) {
+        const auto description = site::render_message(description_lines(facts)).plain;
         out.push_back({"description", sanitize_line(description, max_value_length)});
-        out.push_back({"price", format_price(f, localizer)});
-        out.push_back({"seats_left", format_seats_left(f, localizer)});
+        out.push_back({"price", format_price(facts, localizer)});
+        out.push_back({"seats_left", format_seats_left(facts, localizer)});
     }
-    if (f.kind == "product" || f.kind == "course") {
-        out.push_back({"term", format_access_term(f, localizer)});
+    if (facts.kind == "product" || facts.kind == "course") {
+        out.push_back({"term", format_access_term(facts, localizer)});
         out.push_back({"lessons",
-            f.lessons > 0 ? localizer.plural(say("{n} lesson"), say("{n} lessons"), f.lessons) : ""});
+            facts.lessons > 0 ? localizer.plural(say("{n} lesson"), say("{n} lessons"), facts.lessons) : ""});
     }
-    out.push_back({"link", std::string(link), f.has_subject()});
+    out.push_back({"link", std::string(link), facts.has_subject()});
     return out;
 }
 
-rendered_text render_post_text(std::string_view text, const post_facts& f, std::string_view locale,
+rendered_text render_post_text(std::string_view text, const post_facts& facts, std::string_view locale,
     std::string_view link, std::string_view ad_label, std::string_view note)
 {
-    const auto placeholders = placeholders_of(f, locale, link);
+    const auto placeholders = placeholders_of(facts, locale, link);
     const auto mark = sanitize_line(ad_label, max_ad_label_length);
     const auto capacity = max_message_length - (mark.empty() ? 0 : input::to_code_points(mark).size() + 2);
 
@@ -188,7 +192,7 @@ rendered_text render_post_text(std::string_view text, const post_facts& f, std::
         lines.add({{.text = sanitize_line(note, max_note_length)}}, false);
     bool has_gap = true; // lines that are left out leave no wider gap
     bool is_truncated = false;
-    for (auto& line : parse_post_text(text, f))
+    for (auto& line : parse_post_text(text, facts))
         if (line.empty())
             has_gap = true;
         else if (!is_truncated && fill_line(line, placeholders, link))

@@ -29,7 +29,8 @@ struct placeholder
     bool is_required = false; // in a model's draft
 };
 // The placeholders that a text about this subject may use. `locale`: "en", "ru" or "uk".
-std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view locale, std::string_view link);
+std::vector<placeholder> placeholders_of(
+    const post_facts& facts, std::string_view locale, std::string_view link);
 
 struct rendered_text
 {
@@ -40,7 +41,7 @@ struct rendered_text
 };
 // `link` is the value of {{link}}. `note` becomes the first line and `ad_label` the last; both are plain text and
 // are cut at their limits. If facts have grown so much that the message is too long, its last lines are left out.
-rendered_text render_post_text(std::string_view text, const post_facts& f, std::string_view locale,
+rendered_text render_post_text(std::string_view text, const post_facts& facts, std::string_view locale,
     std::string_view link, std::string_view ad_label = {}, std::string_view note = {});
 
 } // namespace coursegate::publisher

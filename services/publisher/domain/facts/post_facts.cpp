@@ -10,8 +10,8 @@ namespace coursegate::publisher {
 
 std::vector<std::string> changed_material_facts(const post_facts& before, const post_facts& now)
 {
-    const auto price = [](const post_facts& f) {
-        return std::tie(f.prices, f.is_lowest_price, f.term, f.days, f.until);
+    const auto price = [](const post_facts& facts) {
+        return std::tie(facts.prices, facts.is_lowest_price, facts.term, facts.days, facts.until);
     };
     std::vector<std::string> out;
     // A cancelled show has no tickets, which does not count as a price change.
@@ -27,10 +27,10 @@ std::vector<std::string> changed_material_facts(const post_facts& before, const 
 }
 
 std::string poster_url(
-    const std::string& site_url, const base::uuid& post_id, int revision, const post_facts& f)
+    const std::string& site_url, const base::uuid& post_id, int revision, const post_facts& facts)
 {
-    auto drawn = std::to_string(revision) + (f.is_cancelled ? " cancelled" : "");
-    for (const auto& s : placeholders_of(f, "en", ""))
+    auto drawn = std::to_string(revision) + (facts.is_cancelled ? " cancelled" : "");
+    for (const auto& s : placeholders_of(facts, "en", ""))
         if (s.name != "seats_left" && s.name != "description") // not on the poster
             drawn += "\n" + s.value;
     return site_url + "/posters/" + base::to_string(post_id) + "/" +

@@ -47,6 +47,6 @@ std::vector<std::string> changed_material_facts(const post_facts& before, const 
 // Where Telegram and the post's page get the poster. `revision` is the post's. The URL changes with whatever the
 // poster shows, because Telegram keeps a preview by its URL. An empty `site_url` gives the path.
 std::string poster_url(
-    const std::string& site_url, const base::uuid& post_id, int revision, const post_facts& f);
+    const std::string& site_url, const base::uuid& post_id, int revision, const post_facts& facts);
 
 } // namespace coursegate::publisher

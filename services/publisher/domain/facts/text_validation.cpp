@@ -93,11 +93,11 @@ struct findings
 std::string excerpt_range(std::u32string_view text, std::size_t from, std::size_t to)
 {
     std::u32string out;
-    for (const auto c : text.substr(from, std::min<std::size_t>(to - from, 40)))
-        if (is_placeholder_marker(c))
+    for (const auto character : text.substr(from, std::min<std::size_t>(to - from, 40)))
+        if (is_placeholder_marker(character))
             out += U"{{…}}";
-        else if (input::general_category(c)[0] != 'C')
-            out += c;
+        else if (input::general_category(character)[0] != 'C')
+            out += character;
     return input::to_utf8(out);
 }
 
@@ -110,9 +110,9 @@ std::string excerpt_word_at(std::u32string_view text, std::size_t at)
 
 // Checks the placeholders, and returns the text as readers see it: without tags, and with a marker for each
 // placeholder. The result ends with a line break, so every other character has a next one.
-std::u32string check_and_mask_placeholders(std::string_view text, const post_facts& f, findings& out)
+std::u32string check_and_mask_placeholders(std::string_view text, const post_facts& facts, findings& out)
 {
-    const auto placeholders = placeholders_of(f, "en", "link");
+    const auto placeholders = placeholders_of(facts, "en", "link");
     std::u32string seen;
     std::set<std::string> shown;
     for (const auto& line : site::parse_message(text)) {
@@ -125,11 +125,11 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
                 out.add("address", true, span.url);
             if (span.placeholder.empty()) {
                 // Telegram shows the language above a code block.
-                for (const auto c : input::to_code_points(
+                for (const auto character : input::to_code_points(
                          span.language.empty() ? span.text : span.language + '\n' + span.text))
-                    seen += is_placeholder_marker(c)                           ? U'\uFFFD'
-                            : input::general_category(c) == "Zs" || c == U'\t' ? U' '
-                                                                               : c;
+                    seen += is_placeholder_marker(character)                                   ? U'\uFFFD'
+                            : input::general_category(character) == "Zs" || character == U'\t' ? U' '
+                                                                                               : character;
                 continue;
             }
             const auto found = std::ranges::find(placeholders, span.placeholder, &placeholder::name);
@@ -167,44 +167,45 @@ bool touches_placeholder(std::u32string_view text, std::size_t at)
 
 bool is_invisible_char(std::u32string_view text, std::size_t at)
 {
-    const auto c = text[at];
-    if (c == U'\u200D' || c == U'\uFE0F') // parts of emoji
+    const auto character = text[at];
+    if (character == U'\u200D' || character == U'\uFE0F') // parts of emoji
         return at == 0 || input::is_letter(text[at - 1]) || is_placeholder_marker(text[at - 1]);
-    const auto category = input::general_category(c);
+    const auto category = input::general_category(character);
     // Other characters that are newer than our tables may be digits.
-    const bool is_new_emoji = category == "Cn" && c >= U'\U0001F300' && c <= U'\U0001FAFF';
-    return c == U'\uFFFD' || category == "Zl" || category == "Zp" || (category[0] == 'C' && !is_new_emoji) ||
-           input::is_ignorable(c);
+    const bool is_new_emoji = category == "Cn" && character >= U'\U0001F300' && character <= U'\U0001FAFF';
+    return character == U'\uFFFD' || category == "Zl" || category == "Zp" ||
+           (category[0] == 'C' && !is_new_emoji) || input::is_ignorable(character);
 }
 
 void check_characters(std::u32string_view text, findings& out)
 {
     for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto c = text[i];
+        const auto character = text[i];
         const auto add = [&](std::string_view rule, bool is_certain) {
             out.add(rule, is_certain, excerpt_word_at(text, i));
         };
-        const auto folded = input::fold_letter(c);
-        const bool is_clock_face = c >= U'🕐' && c <= U'🕧';
-        if (is_placeholder_marker(c)) {
+        const auto folded = input::fold_letter(character);
+        const bool is_clock_face = character >= U'🕐' && character <= U'🕧';
+        if (is_placeholder_marker(character)) {
             if (touches_placeholder(text, i))
                 add("glued_slot", true);
         }
-        else if (c != U'\n' && is_invisible_char(text, i))
+        else if (character != U'\n' && is_invisible_char(text, i))
             add("hidden", true);
-        else if (input::general_category(c)[0] == 'N' || folded.find_first_of(U"0123456789") != folded.npos ||
-                 is_clock_face || is_one_of(c, U"🔟💯🔢🔞⚀⚁⚂⚃⚄⚅零一二三四五六七八九十百千万"))
+        else if (input::general_category(character)[0] == 'N' ||
+                 folded.find_first_of(U"0123456789") != folded.npos || is_clock_face ||
+                 is_one_of(character, U"🔟💯🔢🔞⚀⚁⚂⚃⚄⚅零一二三四五六七八九十百千万"))
             add("digit", true);
-        else if (input::general_category(c) == "Sc" || is_one_of(c, U"💲💵💶💷💴"))
+        else if (input::general_category(character) == "Sc" || is_one_of(character, U"💲💵💶💷💴"))
             add("currency", true);
         else if (folded == U"@" || text.substr(i).starts_with(U"://"))
             add("address", true);
-        else if (folded == U"%" || c == U'🆓')
+        else if (folded == U"%" || character == U'🆓')
             add("promise", false);
         else if (text.substr(i).starts_with(U"{{") || text.substr(i).starts_with(U"}}") ||
-                 (c == U'{' && input::is_letter(text[i + 1])))
+                 (character == U'{' && input::is_letter(text[i + 1])))
             add("unknown_slot", true);
-        else if (c >= U'\u0334' && c <= U'\u0338') // strikes a character through
+        else if (character >= U'\u0334' && character <= U'\u0338') // strikes a character through
             add("hidden", false);
     }
 }
@@ -232,15 +233,15 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
             continue;
         const bool is_hump =
             i > 0 && input::general_category(text[i]) == "Lu" && input::general_category(text[i - 1]) == "Ll";
-        for (const auto c : input::fold_letter(text[i])) {
-            if ((!input::is_letter(c) || c == U'ʼ') && !is_placeholder_marker(c))
+        for (const auto character : input::fold_letter(text[i])) {
+            if ((!input::is_letter(character) || character == U'ʼ') && !is_placeholder_marker(character))
             { // the Ukrainian apostrophe counts as a letter
-                gap += c == U'。' ? U'.' : c;
+                gap += character == U'。' ? U'.' : character;
                 continue;
             }
             if (!gap.empty() || is_hump)
                 out.push_back({U"", std::exchange(gap, U""), i});
-            out.back().letters += c;
+            out.back().letters += character;
             out.back().to = i + 1;
         }
     }
@@ -331,9 +332,9 @@ void check_words(std::u32string_view text, findings& out)
     }
 }
 
-bool check_length(std::string_view text, const post_facts& f, findings& out)
+bool check_length(std::string_view text, const post_facts& facts, findings& out)
 {
-    const bool fits = worst_case_length(text, f) <= max_text_length;
+    const bool fits = worst_case_length(text, facts) <= max_text_length;
     if (!fits)
         out.add("too_long", true, std::to_string(max_text_length));
     return fits;
@@ -341,37 +342,37 @@ bool check_length(std::string_view text, const post_facts& f, findings& out)
 
 } // namespace
 
-std::size_t worst_case_length(std::string_view text, const post_facts& f)
+std::size_t worst_case_length(std::string_view text, const post_facts& facts)
 {
     if (input::to_code_points(text).size() > max_source_length)
         return max_message_length;
     const std::string link(80, 'x');
     std::size_t out = 0;
     for (const auto locale : texts::languages) {
-        const auto filled = render_post_text(text, f, locale, link);
+        const auto filled = render_post_text(text, facts, locale, link);
         out = std::max(out, filled.is_truncated ? max_message_length : filled.length);
     }
     return out;
 }
 
-std::vector<text_finding> validate_model_text(std::string_view text, const post_facts& f)
+std::vector<text_finding> validate_model_text(std::string_view text, const post_facts& facts)
 {
     findings out;
-    if (!check_length(text, f, out))
+    if (!check_length(text, facts, out))
         return out.all;
-    const auto seen = check_and_mask_placeholders(text, f, out);
+    const auto seen = check_and_mask_placeholders(text, facts, out);
     check_characters(seen, out);
     check_words(seen, out);
     return out.all;
 }
 
 text_validation validate_author_text(
-    std::string_view text, const post_facts& f, base::time_point published_at)
+    std::string_view text, const post_facts& facts, base::time_point published_at)
 {
     findings errors;
-    if (!check_length(text, f, errors))
+    if (!check_length(text, facts, errors))
         return {errors.all, {}};
-    const auto placeholders = placeholders_of(f, "en", "link");
+    const auto placeholders = placeholders_of(facts, "en", "link");
     std::string prose;
     for (const auto& line : site::parse_message(text)) {
         for (const auto& span : line) {
@@ -383,11 +384,11 @@ text_validation validate_author_text(
         prose += '\n';
     }
     // Telegram takes no empty message, and the seats left can vanish without a new approval.
-    auto least = f;
+    auto least = facts;
     least.seats_left.reset();
     if (errors.all.empty() && base::trimmed(render_post_text(text, least, "en", "link").plain).empty())
         errors.add("empty", true, "");
-    return {errors.all, find_contradictions(prose, f, published_at)};
+    return {errors.all, find_contradictions(prose, facts, published_at)};
 }
 
 } // namespace coursegate::publisher

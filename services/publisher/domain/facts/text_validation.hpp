@@ -28,14 +28,14 @@ struct text_validation
 };
 
 // The length that is compared with max_text_length: in the longest language, and with a long link.
-std::size_t worst_case_length(std::string_view text, const post_facts& f);
+std::size_t worst_case_length(std::string_view text, const post_facts& facts);
 
 // The errors of a model's draft, which may state no fact outside its placeholders. The words of all three languages
 // count, whatever the post's language is.
-std::vector<text_finding> validate_model_text(std::string_view text, const post_facts& f);
+std::vector<text_finding> validate_model_text(std::string_view text, const post_facts& facts);
 
 // Errors are unknown placeholders and the length. `published_at` gives "today" its meaning.
 text_validation validate_author_text(
-    std::string_view text, const post_facts& f, base::time_point published_at);
+    std::string_view text, const post_facts& facts, base::time_point published_at);
 
 } // namespace coursegate::publisher

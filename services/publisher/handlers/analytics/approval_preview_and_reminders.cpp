@@ -16,33 +16,36 @@ namespace coursegate::publisher {
 namespace {
 
 nlohmann::json preview_json(
-    db::transaction& tx, const context& ctx, const post& p, const std::string& language)
+    db::transaction& tx, const context& ctx, const post& post, const std::string& language)
 {
-    const auto review = check_post_facts_and_texts(tx, p);
-    const auto to = load_post_targets(tx, p.post_id);
-    const texts::localizer tr(ctx.pages.translations(), {language, p.time_zone});
+    const auto review = check_post_facts_and_texts(tx, post);
+    const auto to = load_post_targets(tx, post.post_id);
+    const texts::localizer tr(ctx.pages.translations(), {language, post.time_zone});
     const auto sentences = [&](const std::vector<text_finding>& findings) {
         auto out = nlohmann::json::array();
         for (const auto& one : findings)
             out.push_back(texts::translate(tr, one.sentence));
         return out;
     };
-    nlohmann::json out{{"title", p.subject_title}, {"state", site::json_of(p.state)},
-        {"is_published", is_published(tx, p.post_id)}, {"hold_reason", site::json_of(p.hold_reason)},
-        {"revision", p.revision}, {"facts_digest", site::json_or_null(review.facts_digest)},
-        {"send_at", site::json_of(p.send_at)}, {"poster_url", nullptr}, {"channels", to.titles},
-        {"link", nullptr}, {"button", post_button_label(ctx.pages.translations(), p.locale, p.subject_kind)},
+    nlohmann::json out{{"title", post.subject_title}, {"state", site::json_of(post.state)},
+        {"is_published", is_published(tx, post.post_id)}, {"hold_reason", site::json_of(post.hold_reason)},
+        {"revision", post.revision}, {"facts_digest", site::json_or_null(review.facts_digest)},
+        {"send_at", site::json_of(post.send_at)}, {"poster_url", nullptr}, {"channels", to.titles},
+        {"link", nullptr},
+        {"button", post_button_label(ctx.pages.translations(), post.locale, post.subject_kind)},
         {"texts", nlohmann::json::array()}};
     if (!review.current)
         return out;
-    if (p.has_poster)
-        out["poster_url"] = poster_url(ctx.settings.site_url, p.post_id, p.revision, *review.current) +
-                            (p.state == post_state::draft ? "?token=" + poster_access_token(ctx, p) : "");
+    if (post.has_poster)
+        out["poster_url"] =
+            poster_url(ctx.settings.site_url, post.post_id, post.revision, *review.current) +
+            (post.state == post_state::draft ? "?token=" + poster_access_token(ctx, post) : "");
     const auto link = ctx.settings.site_url + (to.code.empty() ? review.current->path : "/p/" + to.code);
     out["link"] = link;
-    for (std::size_t i = 0; i < p.texts.size(); ++i)
+    for (std::size_t i = 0; i < post.texts.size(); ++i)
         out["texts"].push_back(
-            {{"html", render_post_text(p.texts[i], *review.current, p.locale, link, p.ad_label).html},
+            {{"html",
+                 render_post_text(post.texts[i], *review.current, post.locale, link, post.ad_label).html},
                 {"errors", sentences(review.checks[i].errors)},
                 {"warnings", sentences(review.checks[i].warnings)}});
     return out;
@@ -69,11 +72,11 @@ async::task<void> send_approval_reminders(db::pool& db)
 
 } // namespace
 
-void register_approval(wiring& w)
+void register_approval(wiring& wiring)
 {
-    w.add({{"GET", "/v1/posts/{id}/preview", site::with_context(w.ctx)(get_preview_route)}});
-    w.daemon.run_periodically(std::chrono::seconds(5), "ask-for-approvals",
-        [&db = w.ctx.db] { return send_approval_reminders(db); });
+    wiring.add({{"GET", "/v1/posts/{id}/preview", site::with_context(wiring.ctx)(get_preview_route)}});
+    wiring.daemon.run_periodically(std::chrono::seconds(5), "ask-for-approvals",
+        [&db = wiring.ctx.db] { return send_approval_reminders(db); });
 }
 
 } // namespace coursegate::publisher

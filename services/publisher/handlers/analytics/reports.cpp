@@ -28,11 +28,11 @@ base::money to_money(const std::string& currency, std::int64_t parts)
 }
 
 // 0: not enough data. Nullopt unless both variants are published.
-std::optional<int> ab_test_winner(const post_stats& r)
+std::optional<int> ab_test_winner(const post_stats& stats)
 {
-    if (r.by_variant.size() < 2)
+    if (stats.by_variant.size() < 2)
         return std::nullopt;
-    return winning_variant(r.by_variant.at(1).as_conversion(), r.by_variant.at(2).as_conversion());
+    return winning_variant(stats.by_variant.at(1).as_conversion(), stats.by_variant.at(2).as_conversion());
 }
 
 int parse_days_param(site::query_reader& query)
@@ -50,53 +50,53 @@ async::task<std::vector<post_stats>> load_analytics(const context& ctx, const vi
 // ---- Pages ----
 
 // Empty if there is none.
-std::string format_revenue(const site::page_translator& tr, const conversion_stats& t)
+std::string format_revenue(const site::page_translator& tr, const conversion_stats& stats)
 {
     std::string out;
-    for (const auto& [currency, parts] : t.money)
+    for (const auto& [currency, parts] : stats.money)
         out += (out.empty() ? "" : " + ") + base::format_money(to_money(currency, parts), tr.language());
     return out;
 }
 
-std::string format_paid_orders(const site::page_translator& tr, const conversion_stats& t)
+std::string format_paid_orders(const site::page_translator& tr, const conversion_stats& stats)
 {
-    return tr.plural(say("{n} paid order"), say("{n} paid orders"), t.orders);
+    return tr.plural(say("{n} paid order"), say("{n} paid orders"), stats.orders);
 }
 
-nlohmann::json conversion_stats_data(const site::page_translator& tr, const conversion_stats& t)
+nlohmann::json conversion_stats_data(const site::page_translator& tr, const conversion_stats& stats)
 {
-    auto orders = format_paid_orders(tr, t);
-    if (t.registrations > 0)
-        orders = tr.plural(say("{n} free registration"), say("{n} free registrations"), t.registrations) +
+    auto orders = format_paid_orders(tr, stats);
+    if (stats.registrations > 0)
+        orders = tr.plural(say("{n} free registration"), say("{n} free registrations"), stats.registrations) +
                  " · " + orders;
-    return {{"clicks", tr.plural(say("{n} click"), say("{n} clicks"), t.clicks)}, {"orders", orders},
-        {"money", format_revenue(tr, t)}};
+    return {{"clicks", tr.plural(say("{n} click"), say("{n} clicks"), stats.clicks)}, {"orders", orders},
+        {"money", format_revenue(tr, stats)}};
 }
 
-nlohmann::json metrics_data(const site::page_translator& tr, const conversion_stats& t,
+nlohmann::json metrics_data(const site::page_translator& tr, const conversion_stats& stats,
     const std::optional<conversion_stats>& later = {})
 {
     const auto revenue = [&](const conversion_stats& of) {
         return of.money.empty() ? "0" : format_revenue(tr, of);
     };
-    auto out = nlohmann::json::array({site::metric_json(tr.text(say("Clicks")), tr.number(t.clicks))});
-    if (t.registrations > 0)
-        out.push_back(site::metric_json(tr.text(say("Free registrations")), tr.number(t.registrations)));
-    out.push_back(site::metric_json(tr.text(say("Paid orders")), tr.number(t.orders)));
-    out.push_back(site::metric_json(tr.text(say("Revenue")), revenue(t)));
+    auto out = nlohmann::json::array({site::metric_json(tr.text(say("Clicks")), tr.number(stats.clicks))});
+    if (stats.registrations > 0)
+        out.push_back(site::metric_json(tr.text(say("Free registrations")), tr.number(stats.registrations)));
+    out.push_back(site::metric_json(tr.text(say("Paid orders")), tr.number(stats.orders)));
+    out.push_back(site::metric_json(tr.text(say("Revenue")), revenue(stats)));
     if (later)
         out.push_back(site::metric_json(
             tr.text(say("Bought after registering")), revenue(*later), format_paid_orders(tr, *later)));
     return out;
 }
 
-std::string link_label(const site::page_translator& tr, const link_stats& l)
+std::string link_label(const site::page_translator& tr, const link_stats& link)
 {
-    return !l.channel.empty()      ? l.channel
-           : l.channel_id          ? tr.text(say("Disconnected channel"))
-           : l.platform == "other" ? tr.text(say("Other platforms"))
-           : l.platform == "max"   ? "MAX"
-                                   : "VK";
+    return !link.channel.empty()      ? link.channel
+           : link.channel_id          ? tr.text(say("Disconnected channel"))
+           : link.platform == "other" ? tr.text(say("Other platforms"))
+           : link.platform == "max"   ? "MAX"
+                                      : "VK";
 }
 
 std::string format_ab_test_result(const site::page_translator& tr, std::optional<int> verdict)
@@ -115,13 +115,13 @@ std::string format_percent(const site::page_translator& tr, double tenths)
            (n % 10 == 0 ? "" : (tr.language() == "en" ? "." : ",") + std::to_string(n % 10));
 }
 
-nlohmann::json variant_comparison_data(const site::page_translator& tr, const post_stats& r)
+nlohmann::json variant_comparison_data(const site::page_translator& tr, const post_stats& stats)
 {
     auto out = nlohmann::json::array();
-    for (const auto& [number, t] : r.by_variant) {
-        const auto range = confidence_interval(t.as_conversion());
-        auto one = conversion_stats_data(tr, t);
-        one.update({{"number", number}, {"has_clicks", t.clicks > 0},
+    for (const auto& [number, variant_stats] : stats.by_variant) {
+        const auto range = confidence_interval(variant_stats.as_conversion());
+        auto one = conversion_stats_data(tr, variant_stats);
+        one.update({{"number", number}, {"has_clicks", variant_stats.clicks > 0},
             {"low", format_percent(tr, std::floor(range.low * 1000))},
             {"high", format_percent(tr, std::ceil(range.high * 1000))}});
         out.push_back(std::move(one));
@@ -157,16 +157,16 @@ async::task<http::response> analytics_page(const context& ctx, http::request& re
         {"channels", channel_stats_data(tr, all)},
         {"may_export", site::rights_of(who, site::right::exports).is_staff()}};
     conversion_stats sum;
-    for (int ordinal = 0; const auto& r : all) {
-        sum += r.totals;
+    for (int ordinal = 0; const auto& stats : all) {
+        sum += stats.totals;
         if (++ordinal > skipped + analytics_page_size)
             data["older"] = skipped + analytics_page_size;
         else if (ordinal > skipped) {
-            auto one = conversion_stats_data(tr, r.totals);
-            one.update({{"post_id", base::to_string(r.post_id)}, {"name", r.title},
-                {"when", tr.format_time(r.send_at)},
-                {"verdict", format_ab_test_result(tr, ab_test_winner(r))}});
-            if (ab_test_winner(r))
+            auto one = conversion_stats_data(tr, stats.totals);
+            one.update({{"post_id", base::to_string(stats.post_id)}, {"name", stats.title},
+                {"when", tr.format_time(stats.send_at)},
+                {"verdict", format_ab_test_result(tr, ab_test_winner(stats))}});
+            if (ab_test_winner(stats))
                 data["verdict"] = true; // for the note about audiences
             data["posts"].push_back(std::move(one));
         }
@@ -199,13 +199,14 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
         headings.push_back(tr.text(heading));
     auto out = csv.format_row(headings);
     for (const auto& r : all) {
-        for (const auto& l : r.links) {
+        for (const auto& link : r.links) {
             std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),
-                link_label(tr, l), std::to_string(l.text_variant_number), std::to_string(l.totals.clicks),
-                std::to_string(l.totals.orders), "", "", std::to_string(l.totals.registrations)};
-            if (l.totals.money.empty())
+                link_label(tr, link), std::to_string(link.text_variant_number),
+                std::to_string(link.totals.clicks), std::to_string(link.totals.orders), "", "",
+                std::to_string(link.totals.registrations)};
+            if (link.totals.money.empty())
                 out += csv.format_row(cells);
-            for (const auto& [currency, parts] : l.totals.money) {
+            for (const auto& [currency, parts] : link.totals.money) {
                 cells[7] = currency;
                 cells[8] = base::to_decimal_string(to_money(currency, parts));
                 if (who.language != "en")
@@ -220,30 +221,30 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
 
 // ---- API ----
 
-nlohmann::json stats_json(const conversion_stats& t, nlohmann::json out)
+nlohmann::json stats_json(const conversion_stats& stats, nlohmann::json out)
 {
-    out.update({{"clicks", t.clicks}, {"orders", t.orders}, {"registrations", t.registrations},
+    out.update({{"clicks", stats.clicks}, {"orders", stats.orders}, {"registrations", stats.registrations},
         {"money", nlohmann::json::array()}});
-    for (const auto& [currency, parts] : t.money)
+    for (const auto& [currency, parts] : stats.money)
         out["money"].push_back(site::json_of(to_money(currency, parts)));
     return out;
 }
 
-nlohmann::json post_stats_json(const post_stats& r)
+nlohmann::json post_stats_json(const post_stats& stats)
 {
-    auto out = stats_json(r.totals, {{"post_id", base::to_string(r.post_id)},
-                                        {"links", nlohmann::json::array()}, {"comparison", nullptr}});
-    for (const auto& l : r.links)
-        out["links"].push_back(
-            stats_json(l.totals, {{"code", l.code}, {"text_variant_number", l.text_variant_number},
-                                     {"platform", l.platform}, {"channel_id", site::json_of(l.channel_id)}}));
-    if (const auto verdict = ab_test_winner(r)) {
+    auto out = stats_json(stats.totals, {{"post_id", base::to_string(stats.post_id)},
+                                            {"links", nlohmann::json::array()}, {"comparison", nullptr}});
+    for (const auto& link : stats.links)
+        out["links"].push_back(stats_json(
+            link.totals, {{"code", link.code}, {"text_variant_number", link.text_variant_number},
+                             {"platform", link.platform}, {"channel_id", site::json_of(link.channel_id)}}));
+    if (const auto verdict = ab_test_winner(stats)) {
         out["comparison"]["winning_variant_number"] = site::json_or_null(*verdict);
-        for (const auto& [number, t] : r.by_variant) {
-            const auto range = confidence_interval(t.as_conversion());
-            out["comparison"]["texts"].push_back(
-                stats_json(t, {{"text_variant_number", number}, {"buyers", t.buyers},
-                                  {"conversion_rate_low", range.low}, {"conversion_rate_high", range.high}}));
+        for (const auto& [number, variant_stats] : stats.by_variant) {
+            const auto range = confidence_interval(variant_stats.as_conversion());
+            out["comparison"]["texts"].push_back(stats_json(variant_stats,
+                {{"text_variant_number", number}, {"buyers", variant_stats.buyers},
+                    {"conversion_rate_low", range.low}, {"conversion_rate_high", range.high}}));
         }
     }
     return out;
@@ -284,38 +285,38 @@ async::task<http::response> get_analytics_route(
 } // namespace
 
 void add_analytics_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
 {
-    data["copies"] = exports_data(tx, ctx, p, who);
-    const auto r = find_post_stats(tx, p.post_id);
-    if (!r)
+    data["copies"] = exports_data(tx, ctx, post, who);
+    const auto stats = find_post_stats(tx, post.post_id);
+    if (!stats)
         return;
     const site::page_translator tr(ctx.pages, who);
-    const auto verdict = ab_test_winner(*r);
+    const auto verdict = ab_test_winner(*stats);
     auto& out = data["brought"];
     const auto later =
-        load_later_purchases(tx, p.post_id, site::rights_of(who, site::right::sales).viewable_courses());
-    out = {{"metrics", metrics_data(tr, r->totals, later)},
-        {"event_path", later ? "/admin/events/" + p.subject_id : ""}, {"has_two", p.texts.size() > 1},
-        {"verdict", format_ab_test_result(tr, verdict)}, {"compared", variant_comparison_data(tr, *r)}};
-    for (const auto& l : r->links) {
+        load_later_purchases(tx, post.post_id, site::rights_of(who, site::right::sales).viewable_courses());
+    out = {{"metrics", metrics_data(tr, stats->totals, later)},
+        {"event_path", later ? "/admin/events/" + post.subject_id : ""}, {"has_two", post.texts.size() > 1},
+        {"verdict", format_ab_test_result(tr, verdict)}, {"compared", variant_comparison_data(tr, *stats)}};
+    for (const auto& l : stats->links) {
         out["links"].push_back(conversion_stats_data(tr, l.totals));
         out["links"].back().update({{"name", link_label(tr, l)}, {"number", l.text_variant_number}});
     }
 }
 
-void register_analytics(wiring& w)
+void register_analytics(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({
         {"GET", "/admin/posts/results", by(analytics_page)},
         {"GET", "/admin/posts/results/csv", by(analytics_csv)},
         {"GET", "/v1/post-results", by(list_analytics_route)},
         {"GET", "/v1/posts/{id}/results", by(get_analytics_route)},
     });
-    register_tracking_links(w);
-    register_exports(w);
-    register_approval(w);
+    register_tracking_links(wiring);
+    register_exports(wiring);
+    register_approval(wiring);
 }
 
 } // namespace coursegate::publisher

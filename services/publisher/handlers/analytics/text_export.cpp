@@ -20,54 +20,56 @@ namespace coursegate::publisher {
 namespace {
 
 // The facts, if the post's texts may be copied: they pass the same rules as for an approval.
-std::optional<post_facts> load_exportable_facts(db::transaction& tx, const post& p)
+std::optional<post_facts> load_exportable_facts(db::transaction& tx, const post& post)
 {
-    const auto review = p.state == post_state::cancelled ? post_review{} : check_post_facts_and_texts(tx, p);
+    const auto review =
+        post.state == post_state::cancelled ? post_review{} : check_post_facts_and_texts(tx, post);
     const auto is_sound = [](const text_validation& found) { return found.errors.empty(); };
     const bool is_offered = review.current && !review.current->is_cancelled;
     return is_offered && std::ranges::all_of(review.checks, is_sound) ? review.current : std::nullopt;
 }
 
 nlohmann::json exported_text_json(
-    const context& ctx, const post& p, const post_facts& f, const post_export& c)
+    const context& ctx, const post& post, const post_facts& facts, const post_export& exported)
 {
-    const auto link = ctx.settings.site_url + "/p/" + c.code;
-    auto text = p.texts.at(static_cast<std::size_t>(c.text_variant_number) - 1);
-    if (f.has_subject() && render_post_text(text, f, p.locale, link).plain.find(link) ==
-                               std::string::npos) // Telegram has a button for it
+    const auto link = ctx.settings.site_url + "/p/" + exported.code;
+    auto text = post.texts.at(static_cast<std::size_t>(exported.text_variant_number) - 1);
+    if (facts.has_subject() && render_post_text(text, facts, post.locale, link).plain.find(link) ==
+                                   std::string::npos) // Telegram has a button for it
         text += "\n\n{{link}}";
-    return {{"platform", c.platform}, {"text_variant_number", c.text_variant_number}, {"code", c.code},
-        {"link", link}, {"text", render_post_text(text, f, p.locale, link, p.ad_label).plain}};
+    return {{"platform", exported.platform}, {"text_variant_number", exported.text_variant_number},
+        {"code", exported.code}, {"link", link},
+        {"text", render_post_text(text, facts, post.locale, link, post.ad_label).plain}};
 }
 
 // Exporting again returns the same link, with the current facts.
 nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const http::request& request,
     const visitor& who, const std::string& platform, int text_variant_number)
 {
-    const auto p = lock_editable_post(tx, who, site::path_uuid(request, "id"));
+    const auto post = lock_editable_post(tx, who, site::path_uuid(request, "id"));
     site::validate_one_of(platform, "platform", {"max", "vk", "other"});
-    if (static_cast<std::size_t>(text_variant_number) > p.texts.size())
+    if (static_cast<std::size_t>(text_variant_number) > post.texts.size())
         throw site::invalid("text_variant_number", "Post variant not found.");
-    const auto f = load_exportable_facts(tx, p);
-    if (!f)
+    const auto facts = load_exportable_facts(tx, post);
+    if (!facts)
         throw site::validation_error("id",
             texts::say("The post is cancelled, the promoted item is not on sale, or the text has errors."));
-    if (add_post_export(tx, p.post_id, platform, text_variant_number))
-        audit_post(tx, who.as_actor(request), "post.link", &p, p);
-    const auto all = list_post_exports(tx, p.post_id);
+    if (add_post_export(tx, post.post_id, platform, text_variant_number))
+        audit_post(tx, who.as_actor(request), "post.link", &post, post);
+    const auto all = list_post_exports(tx, post.post_id);
     const auto is_it = [&](const post_export& c) {
         return c.platform == platform && c.text_variant_number == text_variant_number;
     };
-    return exported_text_json(ctx, p, *f, *std::ranges::find_if(all, is_it));
+    return exported_text_json(ctx, post, *facts, *std::ranges::find_if(all, is_it));
 }
 
 async::task<http::response> handle_export_form(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto platform = f.text("platform");
+    auto form = site::submitted_form(request);
+    const auto platform = form.text("platform");
     const auto text_variant_number = static_cast<int>(
-        site::validate_number(f.text_or("text_variant_number", "1"), "text_variant_number", 1, 2));
-    f.reject_unread_fields();
+        site::validate_number(form.text_or("text_variant_number", "1"), "text_variant_number", 1, 2));
+    form.reject_unread_fields();
     const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
         return export_post_text(tx, ctx, request, who, platform, text_variant_number);
     });
@@ -89,26 +91,28 @@ async::task<http::response> export_post_route(const context& ctx, http::request&
 
 } // namespace
 
-nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post& p, const visitor& who)
+nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post& post, const visitor& who)
 {
-    const auto f = site::rights_of(who).can_edit(p.course_id) ? load_exportable_facts(tx, p) : std::nullopt;
-    if (!f)
+    const auto facts =
+        site::rights_of(who).can_edit(post.course_id) ? load_exportable_facts(tx, post) : std::nullopt;
+    if (!facts)
         return false;
-    nlohmann::json out{{"action", p.path() + "/text-exports"}, {"has_two", p.texts.size() > 1},
-        {"poster", p.has_poster ? poster_url("", p.post_id, p.revision, *f) : ""}};
-    for (const auto& c : list_post_exports(tx, p.post_id))
-        if (static_cast<std::size_t>(c.text_variant_number) <= p.texts.size()) {
-            out["made"].push_back(exported_text_json(ctx, p, *f, c));
-            out["made"].back().update({{"is_" + c.platform, true}, {"number", c.text_variant_number}});
+    nlohmann::json out{{"action", post.path() + "/text-exports"}, {"has_two", post.texts.size() > 1},
+        {"poster", post.has_poster ? poster_url("", post.post_id, post.revision, *facts) : ""}};
+    for (const auto& exported : list_post_exports(tx, post.post_id))
+        if (static_cast<std::size_t>(exported.text_variant_number) <= post.texts.size()) {
+            out["made"].push_back(exported_text_json(ctx, post, *facts, exported));
+            out["made"].back().update(
+                {{"is_" + exported.platform, true}, {"number", exported.text_variant_number}});
         }
     out["has_made"] = out.contains("made");
     return out;
 }
 
-void register_exports(wiring& w)
+void register_exports(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"POST", "/admin/posts/{id}/text-exports", by(handle_export_form)},
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"POST", "/admin/posts/{id}/text-exports", by(handle_export_form)},
         {"POST", "/v1/posts/{id}/text-exports", by(export_post_route)}});
 }
 

@@ -12,12 +12,13 @@ namespace coursegate::publisher {
 namespace {
 
 // Ends in "?" or "&". A post outlives its subject: an event's page says that it is over, and the shop has what is left.
-std::string subject_page_path(db::transaction& tx, const post& p)
+std::string subject_page_path(db::transaction& tx, const post& post)
 {
-    if (const auto f = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id); f && f->has_subject())
+    if (const auto f = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
+        f && f->has_subject())
         return f->path + "?";
-    return p.subject_kind == "show" ? "/events/" + p.subject_id + "?"
-                                    : "/shop?course=" + std::to_string(p.course_id) + "&";
+    return post.subject_kind == "show" ? "/events/" + post.subject_id + "?"
+                                       : "/shop?course=" + std::to_string(post.course_id) + "&";
 }
 
 // A crash or an error of the database after the page is known loses one click, and nothing else.
@@ -45,11 +46,11 @@ async::task<http::response> handle_tracking_link(const context& ctx, http::reque
 
 } // namespace
 
-void register_tracking_links(wiring& w)
+void register_tracking_links(wiring& wiring)
 {
-    w.add({{"GET", "/p/{code}", site::with_context(w.ctx)(handle_tracking_link)}});
-    w.daemon.run_periodically(
-        std::chrono::hours(1), "purge-clicks", [&db = w.ctx.db] { return db.autocommit(purge_clicks); });
+    wiring.add({{"GET", "/p/{code}", site::with_context(wiring.ctx)(handle_tracking_link)}});
+    wiring.daemon.run_periodically(
+        std::chrono::hours(1), "purge-clicks", [&db = wiring.ctx.db] { return db.autocommit(purge_clicks); });
 }
 
 } // namespace coursegate::publisher

@@ -20,19 +20,20 @@ constexpr std::int64_t min_tokens_per_call = 100; // so the budget also bounds c
 
 std::optional<draft_brief> load_draft_brief(db::transaction& tx, const claimed_draft& draft)
 {
-    const auto p = draft.post_id ? find_post(tx, *draft.post_id) : std::nullopt;
-    const auto f = p ? load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id) : std::nullopt;
-    if (!f || f->is_cancelled || p->state == post_state::cancelled)
+    const auto post = draft.post_id ? find_post(tx, *draft.post_id) : std::nullopt;
+    const auto facts =
+        post ? load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id) : std::nullopt;
+    if (!facts || facts->is_cancelled || post->state == post_state::cancelled)
         return std::nullopt;
-    return draft_brief{*f, p->locale, load_subject_description(tx, *p), draft.prompt};
+    return draft_brief{*facts, post->locale, load_subject_description(tx, *post), draft.prompt};
 }
 
 // Retries once if the text fails validation.
 void validate_generated_text(
-    const claimed_draft& draft, const model_response& api_response, const post_facts& f, call_result& out)
+    const claimed_draft& draft, const model_response& api_response, const post_facts& facts, call_result& out)
 {
     const auto read =
-        parse_model_text(api_response.content, api_response.outcome == model_response::truncated, f);
+        parse_model_text(api_response.content, api_response.outcome == model_response::truncated, facts);
     if (read.error.empty())
         out.text = read.text;
     else if (draft.validation_feedback)
@@ -46,7 +47,7 @@ void validate_generated_text(
 
 // Decodes images, so it must not run on the event loop.
 call_result process_model_response(
-    const claimed_draft& draft, const model_response& api_response, const post_facts& f)
+    const claimed_draft& draft, const model_response& api_response, const post_facts& facts)
 {
     const bool is_answered =
         api_response.outcome == model_response::complete || api_response.outcome == model_response::truncated;
@@ -54,7 +55,7 @@ call_result process_model_response(
     call_result out{std::max(
         api_response.tokens.value_or(is_charged ? reserved_tokens_per_call : 0), min_tokens_per_call)};
     if (is_answered && draft.kind == "text") {
-        validate_generated_text(draft, api_response, f, out);
+        validate_generated_text(draft, api_response, facts, out);
     }
     else if (is_answered) {
         out.tokens =

@@ -19,10 +19,10 @@
 namespace coursegate::publisher {
 namespace {
 
-bool accepts_drafts(db::transaction& tx, const post& p, const visitor& who)
+bool accepts_drafts(db::transaction& tx, const post& post, const visitor& who)
 {
-    return site::rights_of(who).can_edit(p.course_id) && p.state != post_state::cancelled &&
-           p.state != post_state::done && !is_published(tx, p.post_id);
+    return site::rights_of(who).can_edit(post.course_id) && post.state != post_state::cancelled &&
+           post.state != post_state::done && !is_published(tx, post.post_id);
 }
 
 site::request_error draft_request_error(
@@ -35,22 +35,22 @@ site::request_error draft_request_error(
 
 post lock_post_for_drafts(db::transaction& tx, const visitor& who, const http::request& request)
 {
-    auto p = lock_editable_post(tx, who, site::path_uuid(request, "id"));
-    if (!accepts_drafts(tx, p, who))
+    auto post = lock_editable_post(tx, who, site::path_uuid(request, "id"));
+    if (!accepts_drafts(tx, post, who))
         throw draft_request_error(site::error_kind::conflict, "post_closed",
             texts::say("AI drafts are not available for published or cancelled posts."), "id");
-    return p;
+    return post;
 }
 
 draft request_draft(db::transaction& tx, const context& ctx, const visitor& who, const http::request& request,
     const std::string& kind, const std::string& prompt)
 {
-    const auto p = lock_post_for_drafts(tx, who, request);
+    const auto post = lock_post_for_drafts(tx, who, request);
     const auto& models = ctx.settings.models;
     site::validate_one_of(kind, "kind", {"text", "picture"});
     if ((kind == "text" ? models.text : models.image).url.empty())
         throw site::not_found("No AI model of this type is configured.", "kind");
-    return enqueue_draft(tx, who, who.as_actor(request), p, kind,
+    return enqueue_draft(tx, who, who.as_actor(request), post, kind,
         site::validate_form_line(prompt, "prompt", 500), models.tokens_a_day);
 }
 
@@ -58,38 +58,38 @@ draft request_draft(db::transaction& tx, const context& ctx, const visitor& who,
 post apply_draft(db::transaction& tx, const visitor& who, const http::request& request, std::int64_t revision,
     int text_variant_number)
 {
-    const auto p = lock_post_for_drafts(tx, who, request);
-    const auto taken = load_draft(tx, p.post_id, site::path_uuid(request, "draft_id"));
+    const auto post = lock_post_for_drafts(tx, who, request);
+    const auto taken = load_draft(tx, post.post_id, site::path_uuid(request, "draft_id"));
     if (taken.state != draft_state::ready)
         throw site::invalid("draft_id", "This draft is not ready.");
-    if (revision != p.revision)
+    if (revision != post.revision)
         throw draft_request_error(site::error_kind::outdated, site::slug::outdated,
             texts::say("The post has changed. Review it before you apply a draft."), "revision");
     if (taken.text)
-        return apply_generated_text(tx, who.as_actor(request), p, text_variant_number, *taken.text);
-    store_background_image(tx, p.post_id, load_draft_image(tx, p.post_id, taken.draft_id), true);
-    auto changed = *find_post(tx, p.post_id);
-    audit_post(tx, who.as_actor(request), "post.take_picture", &p, changed);
+        return apply_generated_text(tx, who.as_actor(request), post, text_variant_number, *taken.text);
+    store_background_image(tx, post.post_id, load_draft_image(tx, post.post_id, taken.draft_id), true);
+    auto changed = *find_post(tx, post.post_id);
+    audit_post(tx, who.as_actor(request), "post.take_picture", &post, changed);
     return changed;
 }
 
-nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const visitor& who, const post& p)
+nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const visitor& who, const post& post)
 {
     const site::page_translator tr(ctx.pages, who);
-    const auto f = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id);
-    const auto all = list_drafts(tx, p.post_id);
+    const auto facts = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
+    const auto all = list_drafts(tx, post.post_id);
     const bool is_working = std::ranges::any_of(all, &draft::is_pending);
-    nlohmann::json data{{"post_path", p.path()}, {"post_locale", p.locale},
-        {"revision", std::to_string(p.revision)}, {"is_approved", p.state != post_state::draft},
-        {"may_take", accepts_drafts(tx, p, who)}, {"is_working", is_working},
+    nlohmann::json data{{"post_path", post.path()}, {"post_locale", post.locale},
+        {"revision", std::to_string(post.revision)}, {"is_approved", post.state != post_state::draft},
+        {"may_take", accepts_drafts(tx, post, who)}, {"is_working", is_working},
         {"prompt", all.empty() ? "" : all.front().prompt}};
-    add_drafts_data(tx, ctx, p, who, data);
+    add_drafts_data(tx, ctx, post, who, data);
     if (is_working)
         data.erase("drafting"); // the page reloads itself, which would lose a typed prompt
     for (const auto& one : all) {
         auto shown = one.text.value_or("");
-        if (f)
-            shown = render_post_text(shown, *f, p.locale, ctx.settings.site_url + f->path).plain;
+        if (facts)
+            shown = render_post_text(shown, *facts, post.locale, ctx.settings.site_url + facts->path).plain;
         data["drafts"].push_back({{"draft_id", base::to_string(one.draft_id)}, {"asked", one.prompt},
             {"when", tr.format_time(one.requested_at)}, {"is_picture", one.kind == "picture"},
             {"is_open", one.is_pending()},
@@ -125,10 +125,10 @@ async::task<http::response> drafts_page(draft_generator& model, http::request& r
 async::task<http::response> handle_prompt_form(
     draft_generator& model, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto kind = f.text_or("kind", "text");
-    const auto prompt = f.text("prompt");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto kind = form.text_or("kind", "text");
+    const auto prompt = form.text("prompt");
+    form.reject_unread_fields();
     const auto error = co_await site::catch_form_error_text(model.ctx.pages, who,
         model.ctx.db.transact(
             [&](db::transaction& tx) { request_draft(tx, model.ctx, who, request, kind, prompt); }));
@@ -141,10 +141,10 @@ async::task<http::response> handle_prompt_form(
 async::task<http::response> handle_apply_draft_form(
     draft_generator& model, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto revision = f.id("revision");
-    const int text_variant_number = f.text_or("text_variant_number", "1") == "2" ? 2 : 1;
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto revision = form.id("revision");
+    const int text_variant_number = form.text_or("text_variant_number", "1") == "2" ? 2 : 1;
+    form.reject_unread_fields();
     std::string path;
     const auto error = co_await site::catch_form_error_text(
         model.ctx.pages, who, model.ctx.db.transact([&](db::transaction& tx) {
@@ -217,24 +217,24 @@ async::task<void> wake_generator(draft_generator& model)
 } // namespace
 
 void add_drafts_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
 {
     const auto& models = ctx.settings.models;
-    data["drafts_path"] = p.path() + "/drafts";
-    if (!models.text.url.empty() && accepts_drafts(tx, p, who))
+    data["drafts_path"] = post.path() + "/drafts";
+    if (!models.text.url.empty() && accepts_drafts(tx, post, who))
         data["drafting"] = {{"draws_pictures", !models.image.url.empty()},
-            {"has_drafts", !list_drafts(tx, p.post_id).empty()}};
+            {"has_drafts", !list_drafts(tx, post.post_id).empty()}};
 }
 
-void register_drafts(wiring& w)
+void register_drafts(wiring& wiring)
 {
     // The routes own the generator, so its HTTP client ends before the daemon's event loop does.
-    const auto model = std::make_shared<draft_generator>(w.daemon, w.ctx);
+    const auto model = std::make_shared<draft_generator>(wiring.daemon, wiring.ctx);
     const auto by = [&](auto* handler) -> site::route_handler {
         return [model, handler](
                    http::request& request, const visitor& who) { return handler(*model, request, who); };
     };
-    w.add({{"GET", "/admin/posts/{id}/drafts", by(drafts_page)},
+    wiring.add({{"GET", "/admin/posts/{id}/drafts", by(drafts_page)},
         {"POST", "/admin/posts/{id}/drafts", by(handle_prompt_form)},
         {"POST", "/admin/posts/{id}/drafts/{draft_id}/apply", by(handle_apply_draft_form)},
         {"GET", "/admin/posts/{id}/drafts/{draft_id}/picture", by(draft_image_route)},
@@ -242,11 +242,11 @@ void register_drafts(wiring& w)
         {"POST", "/v1/posts/{id}/drafts", by(request_draft_route)},
         {"POST", "/v1/posts/{id}/drafts/{draft_id}/apply", by(apply_draft_route)},
         {"GET", "/v1/posts/{id}/drafts/{draft_id}/picture", by(draft_image_route)}});
-    if (!w.ctx.settings.models.text.url.empty())
-        w.daemon.run_periodically(
+    if (!wiring.ctx.settings.models.text.url.empty())
+        wiring.daemon.run_periodically(
             std::chrono::seconds(5), "drafts", [&m = *model] { return wake_generator(m); });
-    w.daemon.run_periodically(
-        std::chrono::hours(1), "drafts-purge", [&db = w.ctx.db] { return db.transact(purge_drafts); });
+    wiring.daemon.run_periodically(
+        std::chrono::hours(1), "drafts-purge", [&db = wiring.ctx.db] { return db.transact(purge_drafts); });
 }
 
 } // namespace coursegate::publisher

@@ -8,10 +8,10 @@
 
 namespace coursegate::publisher {
 
-void register_drafts(wiring& w);
+void register_drafts(wiring& wiring);
 
 // The data of post_drafts.part.html.
 void add_drafts_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data);
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data);
 
 } // namespace coursegate::publisher

@@ -129,24 +129,24 @@ badge badge_of(post_status status)
 
 } // namespace
 
-nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& e)
+nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& entry)
 {
-    const auto shown = badge_of(e.status);
-    auto out = site::json_of(e);
+    const auto shown = badge_of(entry.status);
+    auto out = site::json_of(entry);
     out["status_name"] = tr.text(shown.label);
     out["tone"] = shown.tone;
-    out["when"] = tr.format_time(e.send_at);
-    out["clock"] = site::format_date_time(e.send_at, tr.seen_by).substr(11, 5);
+    out["when"] = tr.format_time(entry.send_at);
+    out["clock"] = site::format_date_time(entry.send_at, tr.seen_by).substr(11, 5);
     return out;
 }
 
-void register_editor(wiring& w)
+void register_editor(wiring& wiring)
 {
-    w.add({{"GET", "/admin/posts", site::with_context(w.ctx)(calendar_page)}});
-    register_post_page(w);
-    register_posts_api(w);
-    w.daemon.run_periodically(
-        std::chrono::hours(1), "purge-posts", [&db = w.ctx.db] { return db.transact(purge_posts); });
+    wiring.add({{"GET", "/admin/posts", site::with_context(wiring.ctx)(calendar_page)}});
+    register_post_page(wiring);
+    register_posts_api(wiring);
+    wiring.daemon.run_periodically(
+        std::chrono::hours(1), "purge-posts", [&db = wiring.ctx.db] { return db.transact(purge_posts); });
 }
 
 } // namespace coursegate::publisher

@@ -28,7 +28,7 @@ BOOST_DESCRIBE_STRUCT(post_form, (),
     (revision, course_id, subject_kind, subject_id, locale, text1, text2, ad_label, has_poster, when, send_at,
         time_zone, repeat, late_policy, asks_reapproval, facts_digest, confirms_warnings))
 
-post_form to_post_form(site::form& f);
+post_form to_post_form(site::form& form);
 post_form to_post_form(const post_input& stored);
 
 // Applies the submitted values to `onto`, except the time; the texts are not validated. Throws `request_error` for

@@ -32,35 +32,36 @@ namespace {
 using texts::say;
 
 void add_sections_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
 {
-    add_sending_data(tx, ctx, p, who, data);
-    add_analytics_data(tx, ctx, p, who, data);
-    add_drafts_data(tx, ctx, p, who, data);
-    add_posters_data(tx, ctx, p, who, data);
+    add_sending_data(tx, ctx, post, who, data);
+    add_analytics_data(tx, ctx, post, who, data);
+    add_drafts_data(tx, ctx, post, who, data);
+    add_posters_data(tx, ctx, post, who, data);
 }
 
 nlohmann::json preview_data(
-    const context& ctx, const site::page_translator& tr, const post& p, const post_review& review)
+    const context& ctx, const site::page_translator& tr, const post& post, const post_review& review)
 {
-    const auto& f = review.current.value();
+    const auto& facts = review.current.value();
     const auto link = ctx.settings.site_url + sample_link;
     nlohmann::json out{{"facts_digest", review.facts_digest}, {"marks_digest", review.warnings_digest},
-        {"button", post_button_label(ctx.pages.translations(), p.locale, p.subject_kind)}};
-    if (p.has_poster)
-        out["poster"] = poster_url("", p.post_id, p.revision, f) +
-                        (!p.is_stored ? "?course=" + std::to_string(p.course_id) + "&kind=" + p.subject_kind +
-                                            "&id=" + p.subject_id + "&locale=" + p.locale
-                                      : "");
-    for (std::size_t i = 0; i < p.texts.size(); ++i) {
-        nlohmann::json one{
-            {"number", i + 1}, {"html", render_post_text(p.texts[i], f, p.locale, link, p.ad_label).html}};
-        const auto length = worst_case_length(p.texts[i], f);
+        {"button", post_button_label(ctx.pages.translations(), post.locale, post.subject_kind)}};
+    if (post.has_poster)
+        out["poster"] =
+            poster_url("", post.post_id, post.revision, facts) +
+            (!post.is_stored ? "?course=" + std::to_string(post.course_id) + "&kind=" + post.subject_kind +
+                                   "&id=" + post.subject_id + "&locale=" + post.locale
+                             : "");
+    for (std::size_t i = 0; i < post.texts.size(); ++i) {
+        nlohmann::json one{{"number", i + 1},
+            {"html", render_post_text(post.texts[i], facts, post.locale, link, post.ad_label).html}};
+        const auto length = worst_case_length(post.texts[i], facts);
         if (length <= max_text_length)
             one["room"] = tr.plural(say("{n} character left"), say("{n} characters left"),
                 static_cast<std::int64_t>(max_text_length - length));
         for (const auto& error : review.checks[i].errors)
-            if (!p.texts[i].empty()) // a new plain post
+            if (!post.texts[i].empty()) // a new plain post
                 one["errors"].push_back(texts::translate(tr, error.sentence));
         for (const auto& mark : review.checks[i].warnings)
             one["warnings"].push_back(texts::translate(tr, mark.sentence));
@@ -70,31 +71,32 @@ nlohmann::json preview_data(
 }
 
 // What the form offers: placeholders, templates, channels and times.
-nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const visitor& who, const post& p,
-    const post_facts& f, const post_form& submitted)
+nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const visitor& who,
+    const post& post, const post_facts& facts, const post_form& submitted)
 {
     static constexpr std::array languages{
         std::pair("ru", "Русский"), std::pair("uk", "Українська"), std::pair("en", "English")};
     auto out = site::time_choices(site::page_translator(ctx.pages, who), submitted.time());
-    for (const auto& s : placeholders_of(f, p.locale, ctx.settings.site_url + sample_link))
-        if (!s.value.empty())
-            out["slots"].push_back(
-                {{"slot", "{{" + s.name + "}}"}, {"slot_value", input::shorten(s.value, 60)}});
+    for (const auto& placeholder : placeholders_of(facts, post.locale, ctx.settings.site_url + sample_link))
+        if (!placeholder.value.empty())
+            out["slots"].push_back({{"slot", "{{" + placeholder.name + "}}"},
+                {"slot_value", input::shorten(placeholder.value, 60)}});
     for (const auto& [locale, name] : languages) {
         nlohmann::json one{{"language_name", name}};
-        for (const auto& t : templates_for(p.subject_kind, locale))
+        for (const auto& t : templates_for(post.subject_kind, locale))
             one["templates"].push_back({{"value", locale + ("/" + t.name)}, {"label", t.name}});
         out["languages"].push_back(std::move(one));
     }
-    for (const auto& c : list_channel_choices(tx, site::rights_of(who).editable_courses(), p.post_id))
-        out["channels"].push_back({{"channel_id", base::to_string(c.channel_id)}, {"channel_title", c.title},
-            {"is_usable", c.is_usable},
-            {"is_chosen", std::ranges::count(submitted.channel_ids, c.channel_id) > 0}});
-    out["has_templates"] = f.has_subject();
+    for (const auto& channel :
+        list_channel_choices(tx, site::rights_of(who).editable_courses(), post.post_id))
+        out["channels"].push_back({{"channel_id", base::to_string(channel.channel_id)},
+            {"channel_title", channel.title}, {"is_usable", channel.is_usable},
+            {"is_chosen", std::ranges::count(submitted.channel_ids, channel.channel_id) > 0}});
+    out["has_templates"] = facts.has_subject();
     out["has_channels"] = out.contains("channels");
     // The sentence about Russian law is in this collapsible section, and the author should read it before the first
     // approval.
-    out["shows_ad_mark"] = !p.ad_label.empty() || (!p.is_stored && p.locale == "ru");
+    out["shows_ad_mark"] = !post.ad_label.empty() || (!post.is_stored && post.locale == "ru");
     out["is_timed"] = submitted.when == "at";
     out["late_policy"] = {{submitted.late_policy, true}};
     return out;
@@ -125,32 +127,34 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     const site::page_translator tr(ctx.pages, who);
     const auto stored = load_or_new_post(tx, who, post_id, sent);
     const auto submitted = sent ? *sent : to_post_form(stored);
-    auto p = apply_form_values(stored, submitted).fields;
-    site::require_can_view(who, p.course_id);
+    auto post = apply_form_values(stored, submitted).fields;
+    site::require_can_view(who, post.course_id);
     const bool has_left = is_published(tx, post_id);
     if (!has_left)
-        p.send_at = previewed_send_at(submitted, stored);
-    const auto review = check_post_facts_and_texts(tx, p);
-    const bool may_change = site::rights_of(who).can_edit(p.course_id);
-    const bool has_form = may_change && review.current && p.state != post_state::cancelled;
+        post.send_at = previewed_send_at(submitted, stored);
+    const auto review = check_post_facts_and_texts(tx, post);
+    const bool may_change = site::rights_of(who).can_edit(post.course_id);
+    const bool has_form = may_change && review.current && post.state != post_state::cancelled;
     nlohmann::json data{{"post_id", base::to_string(post_id)}, {"typed", site::json_of(submitted)},
-        {"heading", review.current ? review.current->title : p.subject_title}, {"is_gone", !review.current},
-        {"event_path", p.subject_kind == "show" && review.current ? "/admin/events/" + p.subject_id : ""},
-        {"is_stored", p.is_stored}, {"is_cancelled", p.state == post_state::cancelled},
+        {"heading", review.current ? review.current->title : post.subject_title},
+        {"is_gone", !review.current},
+        {"event_path",
+            post.subject_kind == "show" && review.current ? "/admin/events/" + post.subject_id : ""},
+        {"is_stored", post.is_stored}, {"is_cancelled", post.state == post_state::cancelled},
         {"is_published", has_left}, {"may_change", may_change}, {"has_form", has_form},
-        {"has_second", p.texts.size() > 1}, {"held", {{p.hold_reason.value_or("none"), true}}},
+        {"has_second", post.texts.size() > 1}, {"held", {{post.hold_reason.value_or("none"), true}}},
         {"copy_id", base::to_string(base::new_uuid())},
-        {"is_confirmed", submitted.confirms_warnings == review.warnings_digest}, {"plain_texts", p.texts}};
-    data["is_planned"] = p.state == post_state::approved && !has_left;
+        {"is_confirmed", submitted.confirms_warnings == review.warnings_digest}, {"plain_texts", post.texts}};
+    data["is_planned"] = post.state == post_state::approved && !has_left;
     data["has_model"] = !ctx.settings.models.text.url.empty();
     if (review.current)
-        data["look"] = preview_data(ctx, tr, p, review);
+        data["look"] = preview_data(ctx, tr, post, review);
     if (has_form)
-        data.update(form_options_data(tx, ctx, who, p, *review.current, submitted));
+        data.update(form_options_data(tx, ctx, who, post, *review.current, submitted));
     if (has_form && !has_left)
-        for (const auto& twin : find_nearby_posts_on_subject(tx, p, submitted.channel_ids))
+        for (const auto& twin : find_nearby_posts_on_subject(tx, post, submitted.channel_ids))
             data["similar_posts"].push_back(calendar_entry_data(tr, twin));
-    if (p.is_stored) {
+    if (post.is_stored) {
         data["entry"] = calendar_entry_data(tr, load_post_entry(tx, post_id));
         add_sections_data(tx, ctx, stored.fields, who, data);
     }
@@ -175,20 +179,20 @@ std::optional<post_form> default_post_form(
     db::transaction& tx, const visitor& who, const http::request& request)
 {
     const auto courses = site::rights_of(who).editable_courses();
-    for (const auto& s : list_post_subjects(tx, courses)) {
-        const auto course = std::to_string(s.course_id);
-        if (request.query.get("kind") != s.kind || request.query.get("id").value_or("") != s.id ||
+    for (const auto& subject : list_post_subjects(tx, courses)) {
+        const auto course = std::to_string(subject.course_id);
+        if (request.query.get("kind") != subject.kind || request.query.get("id").value_or("") != subject.id ||
             request.query.get("course").value_or(course) != course)
             continue;
-        post_input params{{.course_id = s.course_id,
-            .subject_kind = s.kind,
-            .subject_id = s.id,
+        post_input params{{.course_id = subject.course_id,
+            .subject_kind = subject.kind,
+            .subject_id = subject.id,
             .locale = who.language,
             .time_zone = who.time_zone,
-            .texts = {s.kind == "none" ? "" : templates_for(s.kind, who.language).at(0).text},
-            .has_poster = s.kind != "none"}};
+            .texts = {subject.kind == "none" ? "" : templates_for(subject.kind, who.language).at(0).text},
+            .has_poster = subject.kind != "none"}};
         for (const auto& c : list_channel_choices(tx, courses, {}))
-            if (c.course_id == s.course_id)
+            if (c.course_id == subject.course_id)
                 params.channel_ids.push_back(c.channel_id);
         if (params.channel_ids.size() > 1) // some may be private channels of buyers
             params.channel_ids.clear();
@@ -206,11 +210,12 @@ nlohmann::json subject_choices_data(db::transaction& tx, const site::page_transl
     auto out = nlohmann::json::object();
     for (const auto& [kind, name] : groups) {
         nlohmann::json group{{"group_name", tr.text(name)}};
-        for (const auto& s : all)
-            if (s.kind == kind)
-                group["subjects"].push_back({{"kind", s.kind}, {"id", s.id},
-                    {"course_id", std::to_string(s.course_id)}, {"subject_title", s.title},
-                    {"course_title", s.kind == "course" || s.kind == "none" ? "" : s.course}});
+        for (const auto& subject : all)
+            if (subject.kind == kind)
+                group["subjects"].push_back({{"kind", subject.kind}, {"id", subject.id},
+                    {"course_id", std::to_string(subject.course_id)}, {"subject_title", subject.title},
+                    {"course_title",
+                        subject.kind == "course" || subject.kind == "none" ? "" : subject.course}});
         if (group.contains("subjects"))
             out["groups"].push_back(std::move(group));
     }
@@ -242,10 +247,10 @@ async::task<http::response> edit_post_page(const context& ctx, http::request& re
 void apply_template(post_form& submitted, const std::string& chosen)
 {
     const auto locale = chosen.substr(0, 2);
-    for (const auto& t : templates_for(submitted.subject_kind, locale))
-        if (chosen == locale + "/" + t.name) {
+    for (const auto& text_template : templates_for(submitted.subject_kind, locale))
+        if (chosen == locale + "/" + text_template.name) {
             submitted.locale = locale;
-            submitted.text1 = t.text;
+            submitted.text1 = text_template.text;
         }
 }
 
@@ -266,11 +271,11 @@ std::string validate_ad_label(const context& ctx, const visitor& who, const post
 async::task<http::response> handle_post_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto post_id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    auto submitted = to_post_form(f);
-    const auto action = f.text_or("do", "preview");
-    apply_template(submitted, f.text_or("template", ""));
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    auto submitted = to_post_form(form);
+    const auto action = form.text_or("do", "preview");
+    apply_template(submitted, form.text_or("template", ""));
+    form.reject_unread_fields();
     if (action != "save" && action != "approve")
         co_return co_await render_post_page(
             ctx, who, post_id, submitted, validate_ad_label(ctx, who, submitted));
@@ -284,11 +289,11 @@ async::task<http::response> handle_post_form(const context& ctx, http::request& 
             params.send_at = submitted.when.empty() ? stored.send_at : parse_send_at(submitted, stored);
             params.is_approved_next = action == "approve";
             params.resets_approval = action == "save";
-            const auto p = save_post(tx, who, by, params);
+            const auto post = save_post(tx, who, by, params);
             if (params.is_approved_next)
                 approve_post(tx, who, by, post_id,
-                    {p.revision, submitted.facts_digest,
-                        submitted.confirms_warnings == check_post_facts_and_texts(tx, p).warnings_digest});
+                    {post.revision, submitted.facts_digest,
+                        submitted.confirms_warnings == check_post_facts_and_texts(tx, post).warnings_digest});
         }));
     if (error.empty())
         co_return http::response::redirect("/admin/posts/" + base::to_string(post_id));
@@ -333,11 +338,11 @@ async::task<http::response> show_post_page(
     return render_post_page(ctx, who, post_id, std::nullopt, std::move(error));
 }
 
-void register_post_page(wiring& w)
+void register_post_page(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"GET", "/admin/posts/new", by(new_post_page)}, {"GET", "/admin/posts/{id}", by(edit_post_page)},
-        {"POST", "/admin/posts/{id}", by(handle_post_form)},
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"GET", "/admin/posts/new", by(new_post_page)},
+        {"GET", "/admin/posts/{id}", by(edit_post_page)}, {"POST", "/admin/posts/{id}", by(handle_post_form)},
         {"POST", "/admin/posts/{id}/copy", by(handle_copy_post_form)},
         {"POST", "/admin/posts/{id}/cancel", by(handle_cancel_post_form)}});
 }

@@ -29,19 +29,19 @@ nlohmann::json findings_json(const std::vector<text_finding>& all)
     return out;
 }
 
-nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const post& p)
+nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const post& post)
 {
-    const auto review = check_post_facts_and_texts(tx, p);
-    auto out = site::json_of(p);
+    const auto review = check_post_facts_and_texts(tx, post);
+    auto out = site::json_of(post);
     out.erase("ai_generated_texts");
-    out.update({{"status", site::json_of(load_post_entry(tx, p.post_id).status)}, {"path", p.path()},
-        {"placements", site::json_of(list_placements(tx, p.post_id))},
+    out.update({{"status", site::json_of(load_post_entry(tx, post.post_id).status)}, {"path", post.path()},
+        {"placements", site::json_of(list_placements(tx, post.post_id))},
         {"similar_posts",
-            site::json_of(find_nearby_posts_on_subject(tx, p, to_post_input(tx, p).channel_ids))},
+            site::json_of(find_nearby_posts_on_subject(tx, post, to_post_input(tx, post).channel_ids))},
         {"facts_digest", site::json_or_null(review.facts_digest)}, {"previews", nlohmann::json::array()}});
     for (std::size_t i = 0; i < review.checks.size(); ++i) {
         const auto filled = render_post_text(
-            p.texts[i], *review.current, p.locale, ctx.settings.site_url + sample_link, p.ad_label);
+            post.texts[i], *review.current, post.locale, ctx.settings.site_url + sample_link, post.ad_label);
         out["previews"].push_back({{"html", filled.html}, {"length", filled.length},
             {"errors", findings_json(review.checks[i].errors)},
             {"warnings", findings_json(review.checks[i].warnings)}});
@@ -64,14 +64,14 @@ int parse_revision(site::body_reader& body)
 post save_post_from_body(db::transaction& tx, const visitor& who, const site::actor& by,
     site::body_reader& body, post_input params)
 {
-    auto& p = params.fields;
-    p.texts = body.optional_texts("texts").value_or(p.texts);
-    p.locale = body.optional_text("locale").value_or(p.locale);
-    p.time_zone = body.optional_text("time_zone").value_or(p.time_zone);
-    p.ad_label = body.optional_text("ad_label").value_or(p.ad_label);
-    p.late_policy = body.optional_text("late_policy").value_or(p.late_policy);
-    p.has_poster = body.optional_flag("has_poster").value_or(p.has_poster);
-    p.skips_reapproval = body.optional_flag("skips_reapproval").value_or(p.skips_reapproval);
+    auto& fields = params.fields;
+    fields.texts = body.optional_texts("texts").value_or(fields.texts);
+    fields.locale = body.optional_text("locale").value_or(fields.locale);
+    fields.time_zone = body.optional_text("time_zone").value_or(fields.time_zone);
+    fields.ad_label = body.optional_text("ad_label").value_or(fields.ad_label);
+    fields.late_policy = body.optional_text("late_policy").value_or(fields.late_policy);
+    fields.has_poster = body.optional_flag("has_poster").value_or(fields.has_poster);
+    fields.skips_reapproval = body.optional_flag("skips_reapproval").value_or(fields.skips_reapproval);
     if (const auto at = body.nullable_text("send_at"))
         params.send_at = *at ? std::optional(site::validate_time(**at, "send_at")) : std::nullopt;
     if (const auto ids = body.optional_texts("channel_ids")) {
@@ -99,43 +99,44 @@ struct post_request
     base::uuid post_id() const { return site::path_uuid(request, "id"); }
 };
 
-post handle_create_post(post_request& c)
+post handle_create_post(post_request& request)
 {
     post_input params{{.post_id = base::new_uuid(),
-        .course_id = c.body.integer("course_id"),
-        .subject_kind =
-            site::validate_line(c.body.optional_text("subject_kind").value_or("none"), "subject_kind", 20),
-        .subject_id = site::validate_line(c.body.optional_text("subject_id").value_or(""), "subject_id", 40),
-        .locale = c.body.text("locale"),
+        .course_id = request.body.integer("course_id"),
+        .subject_kind = site::validate_line(
+            request.body.optional_text("subject_kind").value_or("none"), "subject_kind", 20),
+        .subject_id =
+            site::validate_line(request.body.optional_text("subject_id").value_or(""), "subject_id", 40),
+        .locale = request.body.text("locale"),
         .time_zone = "UTC"}};
     params.fields.has_poster = params.fields.subject_kind != "none";
-    return save_post_from_body(c.tx, c.who, c.by, c.body, std::move(params));
+    return save_post_from_body(request.tx, request.who, request.by, request.body, std::move(params));
 }
 
-post handle_update_post(post_request& c)
+post handle_update_post(post_request& request)
 {
-    auto params = to_post_input(c.tx, lock_editable_post(c.tx, c.who, c.post_id()));
-    params.fields.revision = parse_revision(c.body);
-    return save_post_from_body(c.tx, c.who, c.by, c.body, std::move(params));
+    auto params = to_post_input(request.tx, lock_editable_post(request.tx, request.who, request.post_id()));
+    params.fields.revision = parse_revision(request.body);
+    return save_post_from_body(request.tx, request.who, request.by, request.body, std::move(params));
 }
 
-post handle_approve_post(post_request& c)
+post handle_approve_post(post_request& request)
 {
-    const auto seen = parse_approval(c.body, parse_revision(c.body));
-    c.body.reject_unread_fields();
-    return approve_post(c.tx, c.who, c.by, c.post_id(), seen);
+    const auto seen = parse_approval(request.body, parse_revision(request.body));
+    request.body.reject_unread_fields();
+    return approve_post(request.tx, request.who, request.by, request.post_id(), seen);
 }
 
-post handle_copy_post(post_request& c)
+post handle_copy_post(post_request& request)
 {
-    c.body.reject_unread_fields();
-    return copy_post(c.tx, c.who, c.by, c.post_id(), base::new_uuid());
+    request.body.reject_unread_fields();
+    return copy_post(request.tx, request.who, request.by, request.post_id(), base::new_uuid());
 }
 
-post handle_cancel_post(post_request& c)
+post handle_cancel_post(post_request& request)
 {
-    c.body.reject_unread_fields();
-    return cancel_post(c.tx, c.who, c.by, c.post_id());
+    request.body.reject_unread_fields();
+    return cancel_post(request.tx, request.who, request.by, request.post_id());
 }
 
 async::task<http::response> write_post_route(
@@ -203,14 +204,14 @@ async::task<http::response> list_templates_route(http::request& request, const v
 
 } // namespace
 
-void register_posts_api(wiring& w)
+void register_posts_api(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
+    const auto by = site::with_context(wiring.ctx);
     const auto writes = [&](post (*action)(post_request&), int status) -> site::route_handler {
-        return std::bind_front(write_post_route, std::cref(w.ctx), action, status);
+        return std::bind_front(write_post_route, std::cref(wiring.ctx), action, status);
     };
-    w.add({{"GET", "/v1/posts", by(list_posts_route)}, {"POST", "/v1/posts", writes(handle_create_post, 201)},
-        {"GET", "/v1/posts/{id}", by(get_post_route)},
+    wiring.add({{"GET", "/v1/posts", by(list_posts_route)},
+        {"POST", "/v1/posts", writes(handle_create_post, 201)}, {"GET", "/v1/posts/{id}", by(get_post_route)},
         {"PATCH", "/v1/posts/{id}", writes(handle_update_post, 200)},
         {"POST", "/v1/posts/{id}/approve", writes(handle_approve_post, 200)},
         {"POST", "/v1/posts/{id}/copy", writes(handle_copy_post, 201)},

@@ -13,13 +13,13 @@ namespace coursegate::publisher {
 // Shown in the preview, after the site's URL. Each channel gets a code of this length.
 inline constexpr auto sample_link = "/p/xxxxxxxxxxxx";
 
-void register_editor(wiring& w);
+void register_editor(wiring& wiring);
 
 // Internal to this folder.
-void register_post_page(wiring& w);
-void register_posts_api(wiring& w);
+void register_post_page(wiring& wiring);
+void register_posts_api(wiring& wiring);
 
 // For templates: the entry's members, `status_name`, `when` and `clock`.
-nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& e);
+nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& entry);
 
 } // namespace coursegate::publisher

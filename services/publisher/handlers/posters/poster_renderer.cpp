@@ -26,36 +26,37 @@ struct poster_row
 };
 
 std::vector<poster_row> poster_text_rows(
-    const texts::catalogue& catalogue, const post_facts& f, const std::string& locale)
+    const texts::catalogue& catalogue, const post_facts& facts, const std::string& locale)
 {
     const auto render = [&](std::string_view placeholders) {
-        return render_post_text(placeholders, f, locale, "").plain;
+        return render_post_text(placeholders, facts, locale, "").plain;
     };
-    auto heading = f.kind == "course"    ? render("{{lessons}}")
-                   : f.course == f.title ? ""
-                                         : render("{{course}}");
-    auto offer = f.term == "days" || f.term == "until" ? render("{{price}} {{term}}") : render("{{price}}");
-    if (f.kind == "lesson")
+    auto heading = facts.kind == "course"        ? render("{{lessons}}")
+                   : facts.course == facts.title ? ""
+                                                 : render("{{course}}");
+    auto offer =
+        facts.term == "days" || facts.term == "until" ? render("{{price}} {{term}}") : render("{{price}}");
+    if (facts.kind == "lesson")
         offer = catalogue.text(locale, texts::say("Free lesson"));
-    if (f.is_cancelled)
+    if (facts.is_cancelled)
         offer = catalogue.text(locale, texts::say("Cancelled"));
     std::vector<poster_row> out{{heading, "DejaVu Sans 32px", 0xdbe6ff, 48},
         {render("{{title}}"), "DejaVu Sans Bold 72px", 0xffffff, 190},
         {render("{{date}}, {{time}}"), "DejaVu Sans 40px", 0xffffff, 50},
         {render("{{venue}}"), "DejaVu Sans 34px", 0xdbe6ff, 56},
-        {offer, "DejaVu Sans Bold 48px", f.is_cancelled ? 0xff9d94U : 0xffd666U, 60}};
+        {offer, "DejaVu Sans Bold 48px", facts.is_cancelled ? 0xff9d94U : 0xffd666U, 60}};
     std::erase_if(out, [](const poster_row& row) { return row.text.empty(); });
     return out;
 }
 
 } // namespace
 
-std::string draw_poster(
-    const texts::catalogue& catalogue, const post_facts& f, const std::string& locale, std::string_view image)
+std::string draw_poster(const texts::catalogue& catalogue, const post_facts& facts, const std::string& locale,
+    std::string_view image)
 {
     pdf::page page(poster_size.width, poster_size.height, locale);
     const pdf::box whole{0, 0, poster_size.width, poster_size.height};
-    const auto rows = poster_text_rows(catalogue, f, locale);
+    const auto rows = poster_text_rows(catalogue, facts, locale);
     const auto write = [&](const poster_row& row, double y) {
         return page.draw_text({poster_margin, y, column_width, row.height}, row.text, {row.font, row.ink}) +
                poster_gap;

@@ -12,7 +12,7 @@ namespace coursegate::publisher {
 
 // A JPEG of 1280 × 720. Without a readable `image` (a JPEG) the background is plain. Takes about 100 ms: don't call
 // it on the event loop.
-std::string draw_poster(const texts::catalogue& catalogue, const post_facts& f, const std::string& locale,
+std::string draw_poster(const texts::catalogue& catalogue, const post_facts& facts, const std::string& locale,
     std::string_view image);
 
 } // namespace coursegate::publisher

@@ -77,35 +77,38 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
 {
     static poster_cache cache;
     const auto post_id = site::path_uuid(request, "id");
-    std::optional<post_facts> f;
+    std::optional<post_facts> facts;
     std::optional<std::string> jpeg;
     std::string locale, key, image;
     bool is_public = false;
     co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto p =
+        const auto post =
             request.query.get("locale") ? std::optional(parse_unsaved_post(request)) : find_post(tx, post_id);
-        is_public = p && p->has_poster && p->state != post_state::draft && p->state != post_state::cancelled;
+        is_public = post && post->has_poster && post->state != post_state::draft &&
+                    post->state != post_state::cancelled;
         const auto token = request.query.get("token");
-        const bool has_token = p && p->state == post_state::draft && token &&
-                               base::equal_in_constant_time(*token, poster_access_token(ctx, *p));
-        if (is_public || has_token || (p && site::rights_of(who, site::right::sales).can_view(p->course_id)))
-            f = load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id);
-        if (!f)
+        const bool has_token = post && post->state == post_state::draft && token &&
+                               base::equal_in_constant_time(*token, poster_access_token(ctx, *post));
+        if (is_public || has_token ||
+            (post && site::rights_of(who, site::right::sales).can_view(post->course_id)))
+            facts = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
+        if (!facts)
             throw site::not_found("Image not found.");
-        const auto own = find_background_image(tx, *p, false);
-        locale = p->locale;
+        const auto own = find_background_image(tx, *post, false);
+        locale = post->locale;
         // Without the post's id, so that posts which look the same share a poster.
-        key = poster_url(locale + f->kind, own ? own->picture_id : base::uuid(), 0, *f);
+        key = poster_url(locale + facts->kind, own ? own->picture_id : base::uuid(), 0, *facts);
         jpeg = cache.find(key);
         if (own && !jpeg)
-            image = find_background_image(tx, *p, true).value().jpeg;
+            image = find_background_image(tx, *post, true).value().jpeg;
     });
     if (!jpeg) {
         // One thread draws, so requests that have waited for the same poster find it.
-        auto draw = [&catalogue = ctx.pages.translations(), f = *f, locale, key, image = std::move(image)] {
+        auto draw = [&catalogue = ctx.pages.translations(), facts = *facts, locale, key,
+                        image = std::move(image)] {
             if (auto drawn = cache.find(key))
                 return *drawn;
-            auto drawn = draw_poster(catalogue, f, locale, image);
+            auto drawn = draw_poster(catalogue, facts, locale, image);
             cache.store(key, drawn);
             metrics::get_counter("coursegate_posters_rendered_total", "Posters rendered after a cache miss")
                 .increment();
@@ -181,33 +184,33 @@ async::task<http::response> delete_background_route(
 
 } // namespace
 
-void register_posters(wiring& w)
+void register_posters(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"GET", "/posters/{id}/{version}", by(serve_poster)},
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"GET", "/posters/{id}/{version}", by(serve_poster)},
         {"POST", "/admin/posts/{id}/picture", by(handle_background_form)},
         {"PUT", "/v1/posts/{id}/picture", by(put_background_route)},
         {"DELETE", "/v1/posts/{id}/picture", by(delete_background_route)}});
 }
 
-std::string poster_access_token(const context& ctx, const post& p)
+std::string poster_access_token(const context& ctx, const post& post)
 {
-    const auto signed_text = base::to_string(p.post_id) + "/" + std::to_string(p.revision);
+    const auto signed_text = base::to_string(post.post_id) + "/" + std::to_string(post.revision);
     return base::to_hex(ctx.keys.hmac("poster", signed_text)).substr(0, 32);
 }
 
 void add_posters_data(
-    db::transaction& tx, const context&, const post& p, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context&, const post& post, const visitor& who, nlohmann::json& data)
 {
-    if (!site::rights_of(who).can_edit(p.course_id) || p.state == post_state::cancelled ||
-        is_published(tx, p.post_id))
+    if (!site::rights_of(who).can_edit(post.course_id) || post.state == post_state::cancelled ||
+        is_published(tx, post.post_id))
         return;
-    const auto image = find_background_image(tx, p, false);
+    const auto image = find_background_image(tx, post, false);
     auto& out = data["picture"];
-    out["action"] = p.path() + "/picture";
+    out["action"] = post.path() + "/picture";
     out["by_" + (image ? image->source : "nobody")] = true;
     out["can_remove"] = image && image->source != "show";
-    out["is_approved"] = p.state != post_state::draft;
+    out["is_approved"] = post.state != post_state::draft;
 }
 
 } // namespace coursegate::publisher

@@ -10,14 +10,14 @@
 
 namespace coursegate::publisher {
 
-void register_posters(wiring& w);
+void register_posters(wiring& wiring);
 
 // The query parameter `token` that opens the poster of a draft without a sign-in, until the draft's next change.
 // Telegram needs it to show the poster to an approver.
-std::string poster_access_token(const context& ctx, const post& p);
+std::string poster_access_token(const context& ctx, const post& post);
 
 // Sets data["picture"] for post_background.part.html.
 void add_posters_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data);
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data);
 
 } // namespace coursegate::publisher

@@ -94,9 +94,10 @@ struct on_post_status_changed
     const context& ctx;
 
     async::task<events::verdict> operator()(
-        const events::post_status_changed& e, events::message_context&) const
+        const events::post_status_changed& event, events::message_context&) const
     {
-        co_await ctx.db.transact([&](db::transaction& tx) { record_delivery_outcome(tx, e.placement_id); });
+        co_await ctx.db.transact(
+            [&](db::transaction& tx) { record_delivery_outcome(tx, event.placement_id); });
         co_return events::verdict::ack();
     }
 };
@@ -150,44 +151,44 @@ async::task<http::response> handle_decision_form(
 
 } // namespace
 
-void register_sending(wiring& w)
+void register_sending(wiring& wiring)
 {
-    const auto& ctx = w.ctx;
-    w.daemon.run_periodically(sending_interval, "send_posts",
+    const auto& ctx = wiring.ctx;
+    wiring.daemon.run_periodically(sending_interval, "send_posts",
         [&ctx, compares_at = std::make_shared<std::chrono::steady_clock::time_point>()] {
             return run_publishing_cycle(ctx, *compares_at);
         });
-    w.daemon.subscriptions().on<events::post_status_changed>(
+    wiring.daemon.subscriptions().on<events::post_status_changed>(
         "publisher.post-statuses", "publisher.on_post_status_changed", on_post_status_changed{ctx});
     const auto by = site::with_context(ctx);
-    w.add({{"POST", "/admin/posts/{id}/placements/{placement}", by(handle_decision_form)},
+    wiring.add({{"POST", "/admin/posts/{id}/placements/{placement}", by(handle_decision_form)},
         {"GET", "/v1/posts/{id}/placements", by(list_delivery_outcomes_route)},
         {"POST", "/v1/posts/{id}/placements/{placement}/decisions",
             site::with_context(ctx)(placement_decision_route)}});
 }
 
 void add_sending_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
 {
-    const auto all = list_post_outcomes(tx, p.post_id);
+    const auto all = list_post_outcomes(tx, post.post_id);
     if (std::ranges::all_of(all, [](const post_outcome& o) { return o.state == placement_state::waiting; }) &&
-        p.state != post_state::approved)
+        post.state != post_state::approved)
         return;
     auto& out = data["outcomes"];
-    out["may_decide"] = site::rights_of(who).can_edit(p.course_id);
-    for (const auto& o : all) {
-        auto row = site::json_of(o);
-        row["is"][std::string(base::name_of(o.state))] = true;
+    out["may_decide"] = site::rights_of(who).can_edit(post.course_id);
+    for (const auto& outcome : all) {
+        auto row = site::json_of(outcome);
+        row["is"][std::string(base::name_of(outcome.state))] = true;
         for (const auto* const code : {"channel_gone", "deleted_manually", "late_skipped", "show_began",
                  "show_cancelled", "skipped", "unknown_message"})
-            if (o.reason == code) {
+            if (outcome.reason == code) {
                 row["why"][code] = true;
                 row["reason"] = "";
             }
-        for (const auto& decision : o.decisions)
+        for (const auto& decision : outcome.decisions)
             row["offers"][decision] = true;
-        if (o.sent_at)
-            row["when"] = ctx.pages.format_time(*o.sent_at, base::now(), site::reader_of(who));
+        if (outcome.sent_at)
+            row["when"] = ctx.pages.format_time(*outcome.sent_at, base::now(), site::reader_of(who));
         out["rows"].push_back(std::move(row));
     }
 }

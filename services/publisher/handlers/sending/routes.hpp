@@ -8,10 +8,10 @@
 
 namespace coursegate::publisher {
 
-void register_sending(wiring& w);
+void register_sending(wiring& wiring);
 
 // For post_outcomes.part.html on the post's page.
 void add_sending_data(
-    db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data);
+    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data);
 
 } // namespace coursegate::publisher

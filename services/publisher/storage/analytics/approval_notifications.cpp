@@ -28,14 +28,15 @@ constexpr db::statement update_approvals_requested{"posts.update_approvals_reque
 
 } // namespace
 
-void notify_approvers(db::transaction& tx, const post& p, events::notification_requested notification)
+void notify_approvers(db::transaction& tx, const post& post, events::notification_requested notification)
 {
-    if (p.state == post_state::draft || p.state == post_state::held)
+    if (post.state == post_state::draft || post.state == post_state::held)
         notification.deduplication_key =
-            "post_waits/" + base::to_string(p.post_id) + "/" + notification.deduplication_key;
-    notification.course_id = p.course_id;
-    notification.set_link(p.path(), texts::say("View post"));
-    for (const auto& user_id : db::column<base::uuid>(tx.exec(select_post_approvers, p.course_id), "user_id"))
+            "post_waits/" + base::to_string(post.post_id) + "/" + notification.deduplication_key;
+    notification.course_id = post.course_id;
+    notification.set_link(post.path(), texts::say("View post"));
+    for (const auto& user_id :
+        db::column<base::uuid>(tx.exec(select_post_approvers, post.course_id), "user_id"))
     {
         notification.user_id = user_id;
         outbox::add(tx, "publisher", notification);
@@ -46,17 +47,17 @@ void request_approvals(db::transaction& tx)
 {
     using texts::say;
     for (const auto& row : tx.exec(update_approvals_requested)) {
-        const auto p = find_post(tx, db::get<base::uuid>(row, "post_id")).value();
+        const auto post = find_post(tx, db::get<base::uuid>(row, "post_id")).value();
         const auto waiting = db::get<std::int64_t>(row, "waiting");
         events::notification_requested notification(events::sender::school(), {},
-            "draft/" + std::to_string(p.revision), say("A post is awaiting approval"),
+            "draft/" + std::to_string(post.revision), say("A post is awaiting approval"),
             waiting == 1
                 ? say("The post about “{title}” is scheduled for {when}. It will not be published until it is "
                       "approved.")
                 : say("The post about “{title}” is scheduled for {when}. Posts awaiting approval: {count}."),
-            {{"title", p.subject_title}, {"count", std::to_string(waiting)}});
-        notification.times = {{"when", p.send_at}};
-        notify_approvers(tx, p, std::move(notification));
+            {{"title", post.subject_title}, {"count", std::to_string(waiting)}});
+        notification.times = {{"when", post.send_at}};
+        notify_approvers(tx, post, std::move(notification));
     }
 }
 

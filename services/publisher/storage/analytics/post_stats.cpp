@@ -84,7 +84,7 @@ std::vector<post_stats> load_stats_by_ids(db::transaction& tx, const std::vector
         by_series[out.back().series][links.back().text_variant_number] += brought;
     }
     const std::set asked(post_ids.begin(), post_ids.end());
-    std::erase_if(out, [&](const post_stats& r) { return !asked.contains(r.post_id); });
+    std::erase_if(out, [&](const post_stats& stats) { return !asked.contains(stats.post_id); });
     for (auto& r : out)
         r.by_variant = by_series[r.series];
     return out;

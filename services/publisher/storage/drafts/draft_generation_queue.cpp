@@ -74,16 +74,16 @@ site::request_error draft_limit_error(std::string_view sentence)
 
 } // namespace
 
-draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& p,
+draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& post,
     const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day)
 {
     using texts::say;
-    const auto share = lock_token_quota(tx, p.course_id, tokens_a_day);
+    const auto share = lock_token_quota(tx, post.course_id, tokens_a_day);
     bool must_wait = db::get<int>(share, "open") >= max_pending_drafts;
-    for (const auto& d : list_drafts(tx, p.post_id))
-        if (d.is_pending() && d.kind == kind) {
-            if (d.prompt == prompt)
-                return d;
+    for (const auto& existing : list_drafts(tx, post.post_id))
+        if (existing.is_pending() && existing.kind == kind) {
+            if (existing.prompt == prompt)
+                return existing;
             must_wait = true;
         }
     if (must_wait)
@@ -94,10 +94,10 @@ draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::a
             say("You have reached your daily AI quota. Write the text yourself or try again tomorrow."));
 
     const auto person = who.user_id.is_nil() ? std::nullopt : std::optional(who.user_id);
-    auto made = db::read<draft>(
-        tx.exec(insert_draft, p.post_id, p.course_id, kind, prompt, person, reserved_tokens_per_call)[0]);
+    auto made = db::read<draft>(tx.exec(
+        insert_draft, post.post_id, post.course_id, kind, prompt, person, reserved_tokens_per_call)[0]);
     site::write_audit(tx, "publisher", by, "post.ask_model",
-        "course/" + std::to_string(p.course_id) + "/post/" + base::to_string(p.post_id), nullptr,
+        "course/" + std::to_string(post.course_id) + "/post/" + base::to_string(post.post_id), nullptr,
         {{"kind", kind}});
     return made;
 }
@@ -122,10 +122,10 @@ std::string load_draft_image(db::transaction& tx, const base::uuid& post_id, con
     return db::get_bytes(rows[0], "picture");
 }
 
-std::string load_subject_description(db::transaction& tx, const post& p)
+std::string load_subject_description(db::transaction& tx, const post& post)
 {
     return db::get_first<std::string>(
-        tx.exec(select_subject_description, p.subject_kind, p.subject_id), "description")
+        tx.exec(select_subject_description, post.subject_kind, post.subject_id), "description")
         .value_or("");
 }
 
@@ -135,19 +135,23 @@ std::optional<claimed_draft> claim_draft(db::transaction& tx, std::chrono::secon
 }
 
 std::optional<std::string> save_draft_result(
-    db::transaction& tx, const claimed_draft& d, call_result r, std::int64_t tokens_a_day)
+    db::transaction& tx, const claimed_draft& claimed, call_result result, std::int64_t tokens_a_day)
 {
-    const bool is_ready = r.text || r.image;
+    const bool is_ready = result.text || result.image;
     // Another call keeps the reservation, so only what this call has cost must be left.
-    if (!is_ready && !r.failure &&
-        db::get<std::int64_t>(lock_token_quota(tx, d.course_id, tokens_a_day), "tokens_left") < r.tokens)
-        r.failure = "budget";
-    const auto state = is_ready ? draft_state::ready : r.failure ? draft_state::failed : draft_state::waiting;
-    const auto charge = state == draft_state::waiting ? r.tokens : r.tokens - reserved_tokens_per_call;
-    const auto image = r.image ? db::bytea_param(*r.image) : db::param(std::nullopt);
+    if (!is_ready && !result.failure &&
+        db::get<std::int64_t>(lock_token_quota(tx, claimed.course_id, tokens_a_day), "tokens_left") <
+            result.tokens)
+        result.failure = "budget";
+    const auto state = is_ready         ? draft_state::ready
+                       : result.failure ? draft_state::failed
+                                        : draft_state::waiting;
+    const auto charge =
+        state == draft_state::waiting ? result.tokens : result.tokens - reserved_tokens_per_call;
+    const auto image = result.image ? db::bytea_param(*result.image) : db::param(std::nullopt);
     return db::get_first<std::string>(
-        tx.exec(update_called_draft, d.draft_id, d.calls, state, charge, r.text, image, r.failure,
-            r.rejected_answer, r.validation_feedback, r.pause.count()),
+        tx.exec(update_called_draft, claimed.draft_id, claimed.calls, state, charge, result.text, image,
+            result.failure, result.rejected_answer, result.validation_feedback, result.pause.count()),
         "outcome");
 }
 

@@ -54,7 +54,7 @@ BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, prompt, state, text, failure, 
 
 // Queues a draft for the locked post. The same prompt gives the draft that is still pending. Throws `request_error`
 // (limit_reached) naming "prompt" if the author's tokens are spent, or other drafts have to finish first.
-draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& p,
+draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& post,
     const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day);
 
 std::vector<draft> list_drafts(
@@ -64,7 +64,7 @@ draft load_draft(db::transaction& tx, const base::uuid& post_id, const base::uui
 std::string load_draft_image(db::transaction& tx, const base::uuid& post_id, const base::uuid& draft_id);
 
 // What the public page of a show or product says about it, cut at 1,500 characters; empty for other subjects.
-std::string load_subject_description(db::transaction& tx, const post& p);
+std::string load_subject_description(db::transaction& tx, const post& post);
 
 struct claimed_draft
 {
@@ -91,7 +91,7 @@ struct call_result
 // Stores the result. Another call that the budget does not cover becomes the failure "budget". Returns the failure,
 // else the new state; nullopt if another instance has settled this call.
 std::optional<std::string> save_draft_result(
-    db::transaction& tx, const claimed_draft& d, call_result r, std::int64_t tokens_a_day);
+    db::transaction& tx, const claimed_draft& claimed, call_result result, std::int64_t tokens_a_day);
 
 void purge_drafts(db::transaction& tx);
 

@@ -89,15 +89,15 @@ site::request_error post_conflict_error(std::string field, std::string_view text
     return out;
 }
 
-void require_not_cancelled(const post& p)
+void require_not_cancelled(const post& post)
 {
-    if (p.state == post_state::cancelled)
+    if (post.state == post_state::cancelled)
         throw post_conflict_error("id", say("This post was cancelled. Copy it to schedule it again."));
 }
 
-void require_revision(const post& p, int seen)
+void require_revision(const post& post, int seen)
 {
-    if (seen != p.revision)
+    if (seen != post.revision)
         throw post_conflict_error("revision",
             say("The post has been edited since you opened it. Review it before you continue."), true);
 }
@@ -112,10 +112,11 @@ const post_facts& require_current_facts(const post_review& review)
 }
 
 // A plain post is known by its first words.
-std::string title_in_lists(const post& p, const post_facts& f)
+std::string title_in_lists(const post& post, const post_facts& facts)
 {
-    return f.has_subject() ? f.title
-                           : input::shorten(input::clean_text(site::markdown_to_text(p.texts.at(0))), 60);
+    return facts.has_subject()
+               ? facts.title
+               : input::shorten(input::clean_text(site::markdown_to_text(post.texts.at(0))), 60);
 }
 
 std::string text_field_name(std::size_t index)
@@ -131,19 +132,19 @@ std::optional<base::uuid> user_id_of(const site::visitor& who)
 // Cleans the request, and checks what needs no database. A text may be saved while it is too long to be approved.
 void validate_post_input(post_input& params)
 {
-    auto& p = params.fields;
-    if (p.texts.empty() || p.texts.size() > 2)
+    auto& fields = params.fields;
+    if (fields.texts.empty() || fields.texts.size() > 2)
         throw site::invalid("texts", "A post must have one or two text variants.");
-    for (std::size_t i = 0; i < p.texts.size(); ++i)
-        p.texts[i] = site::validate_plain_text(p.texts[i], text_field_name(i), max_source_length);
-    if (p.texts.size() == 2 && p.texts[0] == p.texts[1])
+    for (std::size_t i = 0; i < fields.texts.size(); ++i)
+        fields.texts[i] = site::validate_plain_text(fields.texts[i], text_field_name(i), max_source_length);
+    if (fields.texts.size() == 2 && fields.texts[0] == fields.texts[1])
         throw site::validation_error(
             text_field_name(1), say("The two variants are identical. Edit or delete the second one."));
-    p.ad_label = site::validate_form_line(p.ad_label, "ad_label", max_ad_label_length);
-    p.locale = site::validate_locale(p.locale, "locale");
-    if (!site::is_time_zone(p.time_zone))
+    fields.ad_label = site::validate_form_line(fields.ad_label, "ad_label", max_ad_label_length);
+    fields.locale = site::validate_locale(fields.locale, "locale");
+    if (!site::is_time_zone(fields.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    site::validate_one_of(p.late_policy, "late_policy", {"send", "skip", "ask"});
+    site::validate_one_of(fields.late_policy, "late_policy", {"send", "skip", "ask"});
     if (params.send_at > base::now() + std::chrono::days(366))
         throw site::validation_error("send_at", say("Select a time within the next year."));
     std::ranges::sort(params.channel_ids);
@@ -154,26 +155,29 @@ void validate_post_input(post_input& params)
             {{"max", std::to_string(max_channels_per_post)}});
 }
 
-bool has_same_content(const post& a, const post& b)
+bool has_same_content(const post& left, const post& right)
 {
-    return std::tie(a.texts, a.ad_label, a.has_poster) == std::tie(b.texts, b.ad_label, b.has_poster);
+    return std::tie(left.texts, left.ad_label, left.has_poster) ==
+           std::tie(right.texts, right.ad_label, right.has_poster);
 }
 
 bool has_same_schedule(const post_input& params, const post_input& stored)
 {
-    const auto& [a, b] = std::tie(params.fields, stored.fields);
-    const bool is_same_time = params.send_at ? params.send_at == stored.send_at && a.time_zone == b.time_zone
-                                             : b.send_at <= base::now();
+    const auto& [new_fields, old_fields] = std::tie(params.fields, stored.fields);
+    const bool is_same_time =
+        params.send_at ? params.send_at == stored.send_at && new_fields.time_zone == old_fields.time_zone
+                       : old_fields.send_at <= base::now();
     return is_same_time && params.channel_ids == stored.channel_ids &&
-           std::tie(a.locale, a.late_policy, a.skips_reapproval) ==
-               std::tie(b.locale, b.late_policy, b.skips_reapproval);
+           std::tie(new_fields.locale, new_fields.late_policy, new_fields.skips_reapproval) ==
+               std::tie(old_fields.locale, old_fields.late_policy, old_fields.skips_reapproval);
 }
 
-post store_post(db::transaction& tx, const post& p, const std::optional<base::uuid>& author = {})
+post store_post(db::transaction& tx, const post& edited, const std::optional<base::uuid>& author = {})
 {
-    return db::read<post>(tx.exec(upsert_post, p.post_id, p.course_id, p.subject_kind, p.subject_id,
-        p.subject_title, p.locale, p.time_zone, p.texts, p.ai_generated_texts, p.ad_label, p.has_poster,
-        p.skips_reapproval, p.send_at, p.late_policy, author)[0]);
+    return db::read<post>(tx.exec(upsert_post, edited.post_id, edited.course_id, edited.subject_kind,
+        edited.subject_id, edited.subject_title, edited.locale, edited.time_zone, edited.texts,
+        edited.ai_generated_texts, edited.ad_label, edited.has_poster, edited.skips_reapproval,
+        edited.send_at, edited.late_policy, author)[0]);
 }
 
 void set_post_channels(
@@ -226,20 +230,20 @@ post update_published_post(db::transaction& tx, const site::visitor& who, const 
         throw post_conflict_error(
             "texts", say("The post is already published, so variants cannot be added or removed."));
     require_edit_permission(tx, who, before.post_id); // while the post still names its approver
-    auto p = before;
-    std::tie(p.texts, p.ad_label, p.has_poster) =
+    auto edited = before;
+    std::tie(edited.texts, edited.ad_label, edited.has_poster) =
         std::tie(params.fields.texts, params.fields.ad_label, params.fields.has_poster);
-    p = store_post(tx, p);
-    audit_post(tx, by, "post.correct", &before, p);
-    return p;
+    edited = store_post(tx, edited);
+    audit_post(tx, by, "post.correct", &before, edited);
+    return edited;
 }
 
 } // namespace
 
-post_input to_post_input(db::transaction& tx, const post& p)
+post_input to_post_input(db::transaction& tx, const post& post)
 {
-    post_input out{p, p.send_at};
-    for (const auto& l : list_placements(tx, p.post_id))
+    post_input out{post, post.send_at};
+    for (const auto& l : list_placements(tx, post.post_id))
         out.channel_ids.push_back(l.channel_id);
     std::ranges::sort(out.channel_ids);
     return out;
@@ -247,82 +251,83 @@ post_input to_post_input(db::transaction& tx, const post& p)
 
 post save_post(db::transaction& tx, const site::visitor& who, const site::actor& by, post_input params)
 {
-    auto& p = params.fields;
-    if (p.post_id.is_nil()) // stands for every unsaved post, whose poster would show this post's image
+    auto& fields = params.fields;
+    if (fields.post_id.is_nil()) // stands for every unsaved post, whose poster would show this post's image
         throw site::not_found("Post not found.");
-    tx.exec(lock_post_id, p.post_id);
-    const bool is_new = p.revision == 0 && !find_post(tx, p.post_id);
-    const auto before = is_new ? std::nullopt : std::optional(lock_editable_post(tx, who, p.post_id));
+    tx.exec(lock_post_id, fields.post_id);
+    const bool is_new = fields.revision == 0 && !find_post(tx, fields.post_id);
+    const auto before = is_new ? std::nullopt : std::optional(lock_editable_post(tx, who, fields.post_id));
     if (before)
-        std::tie(p.course_id, p.subject_kind, p.subject_id, p.ai_generated_texts) =
+        std::tie(fields.course_id, fields.subject_kind, fields.subject_id, fields.ai_generated_texts) =
             std::tie(before->course_id, before->subject_kind, before->subject_id, before->ai_generated_texts);
-    site::require_can_edit(site::rights_of(who), p.course_id, "course_id");
+    site::require_can_edit(site::rights_of(who), fields.course_id, "course_id");
     validate_post_input(params);
     if (before) {
         require_not_cancelled(*before);
-        const bool has_left = is_published(tx, p.post_id);
+        const bool has_left = is_published(tx, fields.post_id);
         const bool is_same_plan = has_same_schedule(params, to_post_input(tx, *before));
         // A post that is done and not published has failed everywhere, and saving it tries again.
-        const bool reopens = !has_left && p.revision == before->revision &&
+        const bool reopens = !has_left && fields.revision == before->revision &&
                              (before->state == post_state::done ||
                                  (before->state == post_state::approved && params.resets_approval));
-        if (has_same_content(p, *before) && is_same_plan && !reopens)
+        if (has_same_content(fields, *before) && is_same_plan && !reopens)
             return *before;
-        require_revision(*before, p.revision);
+        require_revision(*before, fields.revision);
         if (has_left && !is_same_plan)
             throw post_conflict_error(
                 "send_at", say("The post is already published, so its time and channels cannot be changed."));
         if (has_left)
             return update_published_post(tx, who, by, *before, params);
     }
-    else if (count_posts(tx, std::vector{p.course_id}, base::time_point::min(), base::time_point::max()) >=
-             max_posts_per_course)
+    else if (count_posts(tx, std::vector{fields.course_id}, base::time_point::min(),
+                 base::time_point::max()) >= max_posts_per_course)
         throw site::limit_reached("course_id",
             {std::string(
                  say("A course can have up to {max} posts. Posts are deleted two years after their scheduled "
                      "date.")),
                 {{"max", std::to_string(max_posts_per_course)}}});
-    p.subject_title = title_in_lists(p, require_current_facts(check_post_facts_and_texts(tx, p)));
-    check_post_channels(tx, who, p.post_id, params.channel_ids, channel_use::draft);
-    p.send_at = params.send_at.value_or(base::now());
-    auto saved = store_post(tx, p, user_id_of(who));
-    set_post_channels(tx, p.post_id, params.channel_ids);
+    fields.subject_title =
+        title_in_lists(fields, require_current_facts(check_post_facts_and_texts(tx, fields)));
+    check_post_channels(tx, who, fields.post_id, params.channel_ids, channel_use::draft);
+    fields.send_at = params.send_at.value_or(base::now());
+    auto saved = store_post(tx, fields, user_id_of(who));
+    set_post_channels(tx, fields.post_id, params.channel_ids);
     audit_post(tx, by, before ? "post.change" : "post.create", before ? &*before : nullptr, saved);
     return saved;
 }
 
-post apply_generated_text(db::transaction& tx, const site::actor& by, const post& p, int text_variant_number,
-    const std::string& text)
+post apply_generated_text(db::transaction& tx, const site::actor& by, const post& post,
+    int text_variant_number, const std::string& text)
 {
-    require_not_cancelled(p);
-    if (is_published(tx, p.post_id))
+    require_not_cancelled(post);
+    if (is_published(tx, post.post_id))
         throw post_conflict_error(
             "id", say("The post is already published. Approve the changes or unpublish it."));
-    auto params = to_post_input(tx, p);
+    auto params = to_post_input(tx, post);
     auto& next = params.fields;
     const auto index = static_cast<std::size_t>(std::clamp(text_variant_number, 1, 2) - 1);
     next.texts.resize(std::max(next.texts.size(), index + 1));
     next.ai_generated_texts.resize(2);
     next.texts[index] = next.ai_generated_texts[index] = text;
     validate_post_input(params);
-    if (next.texts == p.texts)
-        return p;
+    if (next.texts == post.texts)
+        return post;
     auto saved = store_post(tx, next);
-    set_post_channels(tx, p.post_id, params.channel_ids);
-    audit_post(tx, by, "post.change", &p, saved);
+    set_post_channels(tx, post.post_id, params.channel_ids);
+    audit_post(tx, by, "post.change", &post, saved);
     return saved;
 }
 
 post approve_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
     const base::uuid& post_id, const approval& seen)
 {
-    const auto p = lock_editable_post(tx, who, post_id);
-    require_not_cancelled(p);
-    require_revision(p, seen.revision);
-    if (p.state == post_state::approved || p.state == post_state::done)
-        return p;
-    const auto review = check_post_facts_and_texts(tx, p);
-    const auto& f = require_current_facts(review);
+    const auto stored = lock_editable_post(tx, who, post_id);
+    require_not_cancelled(stored);
+    require_revision(stored, seen.revision);
+    if (stored.state == post_state::approved || stored.state == post_state::done)
+        return stored;
+    const auto review = check_post_facts_and_texts(tx, stored);
+    const auto& facts = require_current_facts(review);
     if (seen.facts_digest && *seen.facts_digest != review.facts_digest)
         throw post_conflict_error("facts_digest",
             say("A price, time or title has just changed. Review the post before you approve it."), true);
@@ -339,15 +344,15 @@ post approve_post(db::transaction& tx, const site::visitor& who, const site::act
     if (has_left)
         require_edit_permission(tx, who, post_id);
     else {
-        const auto channel_ids = to_post_input(tx, p).channel_ids;
+        const auto channel_ids = to_post_input(tx, stored).channel_ids;
         if (channel_ids.empty())
             throw site::validation_error("channel_ids", say("Select at least one channel."));
         check_post_channels(tx, who, post_id, channel_ids, channel_use::sending);
         tx.exec(assign_variants, post_id);
     }
-    auto approved = db::read<post>(tx.exec(update_post_approved, post_id, facts_to_json(f).dump(),
-        user_id_of(who), title_in_lists(p, f), has_left)[0]);
-    audit_post(tx, by, "post.approve", &p, approved);
+    auto approved = db::read<post>(tx.exec(update_post_approved, post_id, facts_to_json(facts).dump(),
+        user_id_of(who), title_in_lists(stored, facts), has_left)[0]);
+    audit_post(tx, by, "post.approve", &stored, approved);
     return approved;
 }
 
@@ -376,11 +381,11 @@ post copy_post(db::transaction& tx, const site::visitor& who, const site::actor&
 post cancel_post(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& post_id)
 {
-    auto p = lock_editable_post(tx, who, post_id);
-    if (p.state == post_state::cancelled)
-        return p;
+    auto stored = lock_editable_post(tx, who, post_id);
+    if (stored.state == post_state::cancelled)
+        return stored;
     auto cancelled = db::read<post>(tx.exec(update_post_cancelled, post_id)[0]);
-    audit_post(tx, by, is_published(tx, post_id) ? "post.withdraw" : "post.cancel", &p, cancelled);
+    audit_post(tx, by, is_published(tx, post_id) ? "post.withdraw" : "post.cancel", &stored, cancelled);
     return cancelled;
 }
 

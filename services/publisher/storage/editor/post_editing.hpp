@@ -23,7 +23,7 @@ struct post_input
 };
 
 // The input that would leave the post unchanged.
-post_input to_post_input(db::transaction& tx, const post& p);
+post_input to_post_input(db::transaction& tx, const post& post);
 
 // Creates or updates a post. A change makes it a draft of a new revision; a request that changes nothing does nothing,
 // so a form may come twice. The subject stays. Of a post that is published only the texts, the ad disclosure and the

@@ -52,10 +52,10 @@ post_entry load_post_entry(db::transaction& tx, const base::uuid& post_id)
 }
 
 std::vector<post_entry> find_nearby_posts_on_subject(
-    db::transaction& tx, const post& p, const std::vector<base::uuid>& channel_ids)
+    db::transaction& tx, const post& post, const std::vector<base::uuid>& channel_ids)
 {
-    return db::read_all<post_entry>(tx.exec(select_duplicate_posts, p.post_id, p.course_id, p.subject_kind,
-        p.subject_id, p.send_at, channel_ids));
+    return db::read_all<post_entry>(tx.exec(select_duplicate_posts, post.post_id, post.course_id,
+        post.subject_kind, post.subject_id, post.send_at, channel_ids));
 }
 
 std::vector<channel_choice> list_channel_choices(

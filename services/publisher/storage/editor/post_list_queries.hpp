@@ -39,9 +39,9 @@ std::int64_t count_posts(
     db::transaction& tx, const course_list& courses, base::time_point from, base::time_point until);
 post_entry load_post_entry(db::transaction& tx, const base::uuid& post_id);
 
-// Up to three other posts about the same subject that go to one of `channel_ids` less than a day from `p`.
+// Up to three other posts about the same subject that go to one of `channel_ids` less than a day from `post`.
 std::vector<post_entry> find_nearby_posts_on_subject(
-    db::transaction& tx, const post& p, const std::vector<base::uuid>& channel_ids);
+    db::transaction& tx, const post& post, const std::vector<base::uuid>& channel_ids);
 
 struct channel_choice
 {

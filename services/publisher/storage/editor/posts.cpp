@@ -57,8 +57,8 @@ bool is_published(db::transaction& tx, const base::uuid& post_id)
 void audit_post(db::transaction& tx, const site::actor& by, std::string_view action, const post* before,
     const post& after)
 {
-    const auto notified = [](const post& p) {
-        auto out = site::json_of(p);
+    const auto notified = [](const post& post) {
+        auto out = site::json_of(post);
         out.erase("ai_generated_texts");
         return out;
     };

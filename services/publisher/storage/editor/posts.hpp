@@ -96,10 +96,10 @@ bool is_published(db::transaction& tx, const base::uuid& post_id);
 void audit_post(db::transaction& tx, const site::actor& by, std::string_view action, const post* before,
     const post& after);
 
-// Replaces text `text_variant_number` (1 or 2) with a generated text, and resets the approval. `p` is locked. Throws
+// Replaces text `text_variant_number` (1 or 2) with a generated text, and resets the approval. `post` is locked. Throws
 // `request_error` (conflict) for a post that is published or cancelled.
-post apply_generated_text(db::transaction& tx, const site::actor& by, const post& p, int text_variant_number,
-    const std::string& text);
+post apply_generated_text(db::transaction& tx, const site::actor& by, const post& post,
+    int text_variant_number, const std::string& text);
 
 // What the approver has seen.
 struct approval

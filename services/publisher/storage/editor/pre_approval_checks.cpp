@@ -19,31 +19,31 @@ std::string short_digest(const std::string& text)
 }
 
 // What a model has written stays under the strict rules, also after an author has edited the text around it.
-void add_model_errors(
-    text_validation& to, const std::string& text, const post_facts& f, const std::set<std::string>& of_model)
+void add_model_errors(text_validation& to, const std::string& text, const post_facts& facts,
+    const std::set<std::string>& of_model)
 {
     const auto is_of_model = [&](const text_finding& one) { return of_model.contains(one.found); };
     if (!of_model.empty())
-        std::ranges::copy_if(validate_model_text(text, f), std::back_inserter(to.errors), is_of_model);
+        std::ranges::copy_if(validate_model_text(text, facts), std::back_inserter(to.errors), is_of_model);
 }
 
 } // namespace
 
-post_review check_post_facts_and_texts(db::transaction& tx, const post& p)
+post_review check_post_facts_and_texts(db::transaction& tx, const post& post)
 {
     post_review out;
-    out.current = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id);
-    const bool was_published = is_published(tx, p.post_id);
+    out.current = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
+    const bool was_published = is_published(tx, post.post_id);
     if (!out.current || (out.current->is_cancelled && !was_published))
         return {};
     std::set<std::string> of_model;
-    for (const auto& text : p.ai_generated_texts)
+    for (const auto& text : post.ai_generated_texts)
         for (const auto& error : validate_model_text(text, *out.current))
             if (error.rule != "missing_slot")
                 of_model.insert(error.found);
-    const auto published_at = was_published ? p.send_at : std::max(p.send_at, base::now());
+    const auto published_at = was_published ? post.send_at : std::max(post.send_at, base::now());
     std::string marked;
-    for (const auto& text : p.texts) {
+    for (const auto& text : post.texts) {
         out.checks.push_back(validate_author_text(text, *out.current, published_at));
         add_model_errors(out.checks.back(), text, *out.current, of_model);
         for (const auto& mark : out.checks.back().warnings)

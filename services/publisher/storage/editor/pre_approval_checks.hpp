@@ -21,6 +21,6 @@ struct post_review
     std::string warnings_digest; // empty: there are no warnings
 };
 
-post_review check_post_facts_and_texts(db::transaction& tx, const post& p);
+post_review check_post_facts_and_texts(db::transaction& tx, const post& post);
 
 } // namespace coursegate::publisher

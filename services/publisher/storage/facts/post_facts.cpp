@@ -38,11 +38,11 @@ constexpr db::statement select_post_subjects{"posts.select_post_subjects", R"(
     where $1::bigint[] is null or course_id = any ($1)
     order by s.rank, s.starts_at, c.title, s.title limit 500)"};
 
-nlohmann::json to_unix_seconds(const std::optional<base::time_point>& t)
+nlohmann::json to_unix_seconds(const std::optional<base::time_point>& time)
 {
-    if (!t)
+    if (!time)
         return nullptr;
-    return std::chrono::floor<std::chrono::seconds>(t->time_since_epoch()).count();
+    return std::chrono::floor<std::chrono::seconds>(time->time_since_epoch()).count();
 }
 
 std::optional<base::time_point> from_unix_seconds(const nlohmann::json& seconds)
@@ -54,28 +54,28 @@ std::optional<base::time_point> from_unix_seconds(const nlohmann::json& seconds)
 
 } // namespace
 
-nlohmann::json facts_to_json(const post_facts& f)
+nlohmann::json facts_to_json(const post_facts& facts)
 {
     auto out = nlohmann::json::object();
-    out["kind"] = f.kind;
-    out["title"] = f.title;
-    out["description"] = f.description;
-    out["course"] = f.course;
-    out["path"] = f.path;
+    out["kind"] = facts.kind;
+    out["title"] = facts.title;
+    out["description"] = facts.description;
+    out["course"] = facts.course;
+    out["path"] = facts.path;
     out["prices"] = nlohmann::json::object();
-    for (const auto& price : f.prices)
+    for (const auto& price : facts.prices)
         out["prices"][std::string(to_string(price.currency))] = price.parts;
-    out["is_lowest_price"] = f.is_lowest_price;
-    out["term"] = f.term;
-    out["days"] = f.days;
-    out["until"] = to_unix_seconds(f.until);
-    out["starts_at"] = to_unix_seconds(f.starts_at);
-    out["time_zone"] = f.time_zone;
-    out["venue"] = f.place;
-    out["is_online"] = f.is_online;
-    out["is_cancelled"] = f.is_cancelled;
-    out["seats_left"] = f.seats_left ? nlohmann::json(*f.seats_left) : nlohmann::json();
-    out["lessons"] = f.lessons;
+    out["is_lowest_price"] = facts.is_lowest_price;
+    out["term"] = facts.term;
+    out["days"] = facts.days;
+    out["until"] = to_unix_seconds(facts.until);
+    out["starts_at"] = to_unix_seconds(facts.starts_at);
+    out["time_zone"] = facts.time_zone;
+    out["venue"] = facts.place;
+    out["is_online"] = facts.is_online;
+    out["is_cancelled"] = facts.is_cancelled;
+    out["seats_left"] = facts.seats_left ? nlohmann::json(*facts.seats_left) : nlohmann::json();
+    out["lessons"] = facts.lessons;
     return out;
 }
 

@@ -27,7 +27,7 @@ std::optional<post_facts> load_post_facts(
 // The form that SQL's facts_of() gives and posts.approved_facts keeps: the members of `post_facts`, with prices as
 // {"RUB": 150000} in a currency's smallest part, and times in Unix seconds. Both conversions are lossless, so the
 // result of facts_to_json() equals the database's as jsonb.
-nlohmann::json facts_to_json(const post_facts& f);
+nlohmann::json facts_to_json(const post_facts& facts);
 post_facts facts_from_json(const nlohmann::json& json);
 
 struct post_subject

@@ -42,10 +42,10 @@ bool store_background_image(
     return true;
 }
 
-std::optional<poster_image> find_background_image(db::transaction& tx, const post& p, bool with_file)
+std::optional<poster_image> find_background_image(db::transaction& tx, const post& post, bool with_file)
 {
-    const auto rows = tx.exec(select_image, p.post_id, with_file,
-        p.subject_kind == "show" ? std::optional(p.subject_id) : std::nullopt);
+    const auto rows = tx.exec(select_image, post.post_id, with_file,
+        post.subject_kind == "show" ? std::optional(post.subject_id) : std::nullopt);
     if (rows.empty())
         return std::nullopt;
     return poster_image{db::get<base::uuid>(rows[0], "picture_id"), db::get<std::string>(rows[0], "source"),

@@ -28,6 +28,6 @@ struct poster_image
     std::string source; // "author", "model" or "show"
     std::string jpeg;   // empty unless `with_file`
 };
-std::optional<poster_image> find_background_image(db::transaction& tx, const post& p, bool with_file);
+std::optional<poster_image> find_background_image(db::transaction& tx, const post& post, bool with_file);
 
 } // namespace coursegate::publisher

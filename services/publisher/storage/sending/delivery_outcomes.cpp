@@ -87,20 +87,20 @@ std::vector<base::uuid> placements_with_new_outcome(db::transaction& tx)
 void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id)
 {
     const auto found = tx.exec(select_post_of_placement, placement_id);
-    const auto p = found.empty() ? std::nullopt : lock_post(tx, db::get<base::uuid>(found[0], "post_id"));
-    if (!p)
+    const auto post = found.empty() ? std::nullopt : lock_post(tx, db::get<base::uuid>(found[0], "post_id"));
+    if (!post)
         return;
     for (const auto& row : tx.exec(update_placement_answered, placement_id)) {
         const auto state = db::get<placement_state>(row, "state");
         if (state == placement_state::waiting)
-            tx.exec(update_post_due_again, p->post_id);
+            tx.exec(update_post_due_again, post->post_id);
         if (db::get<bool>(row, "is_new_trouble"))
-            notify_delivery_problem(
-                tx, *p, state, db::get<base::uuid>(row, "channel_id"), db::get<base::time_point>(row, "now"));
+            notify_delivery_problem(tx, *post, state, db::get<base::uuid>(row, "channel_id"),
+                db::get<base::time_point>(row, "now"));
     }
 }
 
-void notify_delivery_problem(db::transaction& tx, const post& p, placement_state state,
+void notify_delivery_problem(db::transaction& tx, const post& post, placement_state state,
     const base::uuid& channel_id, base::time_point now)
 {
     using texts::say;
@@ -117,12 +117,12 @@ void notify_delivery_problem(db::transaction& tx, const post& p, placement_state
                   "result on the post page.")
             : say("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "
                   "the old text.");
-    const auto key_prefix = state == placement_state::refused ? "" : base::to_string(p.post_id) + "/";
-    notify_approvers(tx, p,
+    const auto key_prefix = state == placement_state::refused ? "" : base::to_string(post.post_id) + "/";
+    notify_approvers(tx, post,
         events::notification_requested(events::sender::school(), {},
             "post_" + std::string(base::name_of(state)) + "/" + key_prefix + base::to_string(channel_id) +
                 "/" + hour,
-            heading, text, {{"title", p.subject_title}}));
+            heading, text, {{"title", post.subject_title}}));
 }
 
 std::vector<post_outcome> list_post_outcomes(db::transaction& tx, const base::uuid& post_id)
@@ -133,7 +133,7 @@ std::vector<post_outcome> list_post_outcomes(db::transaction& tx, const base::uu
 void apply_placement_decision(db::transaction& tx, const site::visitor& who, const site::actor& by,
     const base::uuid& post_id, const base::uuid& placement_id, const std::string& decision)
 {
-    const auto p = lock_editable_post(tx, who, post_id);
+    const auto post = lock_editable_post(tx, who, post_id);
     site::validate_one_of(decision, "decision", {"mark_published", "retry", "dismiss"});
     const auto all = list_post_outcomes(tx, post_id);
     const auto was = std::ranges::find(all, placement_id, &post_outcome::placement_id);
@@ -147,7 +147,7 @@ void apply_placement_decision(db::transaction& tx, const site::visitor& who, con
     tx.exec(state == placement_state::waiting ? update_post_due_again : update_post_no_longer_held, post_id);
     const auto channel = base::to_string(was->channel_id);
     site::write_audit(tx, "publisher", by, "post.decide",
-        "course/" + std::to_string(p.course_id) + "/post/" + base::to_string(post_id),
+        "course/" + std::to_string(post.course_id) + "/post/" + base::to_string(post_id),
         {{"channel_id", channel}, {"state", base::name_of(was->state)}},
         {{"channel_id", channel}, {"state", base::name_of(state)}, {"decision", decision}});
 }

@@ -21,7 +21,7 @@ void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id
 
 // `state` is the placement's: refused, unconfirmed, or sent where an edit has failed. A channel's rejections are reported
 // once an hour.
-void notify_delivery_problem(db::transaction& tx, const post& p, placement_state state,
+void notify_delivery_problem(db::transaction& tx, const post& post, placement_state state,
     const base::uuid& channel_id, base::time_point now);
 
 // The schema PostOutcome of openapi.yaml explains the members.

@@ -125,35 +125,36 @@ post_facts parse_stored_facts(const std::string& json)
 }
 
 // `current` is empty if the subject is gone; the post then keeps its last facts below a line that says so.
-events::post_requested build_post_event(const publish_context& ctx, const post& p,
-    const requested_placement& l, const std::optional<post_facts>& current)
+events::post_requested build_post_event(const publish_context& ctx, const post& post,
+    const requested_placement& placement, const std::optional<post_facts>& current)
 {
     events::post_requested out;
-    out.placement_id = l.placement_id;
-    out.revision = l.requested_revision + 1;
-    out.attempt = l.attempt;
-    out.channel_id = l.channel_id;
-    out.not_after = l.not_after;
-    if (const auto label = post_button_label(ctx.catalogue, p.locale, p.subject_kind); !label.empty())
+    out.placement_id = placement.placement_id;
+    out.revision = placement.requested_revision + 1;
+    out.attempt = placement.attempt;
+    out.channel_id = placement.channel_id;
+    out.not_after = placement.not_after;
+    if (const auto label = post_button_label(ctx.catalogue, post.locale, post.subject_kind); !label.empty())
         out.button_text = label;
-    out.button_url = ctx.site_url + "/p/" + l.code;
-    out.is_withdrawn = p.state == post_state::cancelled;
+    out.button_url = ctx.site_url + "/p/" + placement.code;
+    out.is_withdrawn = post.state == post_state::cancelled;
     if (out.is_withdrawn) {
-        out.text = ctx.catalogue.text(p.locale, texts::say("This post has been removed."));
+        out.text = ctx.catalogue.text(post.locale, texts::say("This post has been removed."));
         return out;
     }
-    const auto& text = p.texts.at(
-        std::min<std::size_t>(static_cast<std::size_t>(l.text_variant_number), p.texts.size()) - 1);
-    const bool shows_price = p.has_poster || text.find("price") != std::string::npos;
-    const auto note = current
-                          ? format_change_note(ctx.catalogue, p.locale,
-                                parse_stored_facts(l.subject_facts_at_publication), *current, shows_price)
-                          : ctx.catalogue.text(p.locale, texts::say("This offer is no longer available."));
-    out.text = render_post_text(text, current ? *current : parse_stored_facts(l.latest_subject_facts),
-        p.locale, out.button_url, p.ad_label, note)
+    const auto& text = post.texts.at(
+        std::min<std::size_t>(static_cast<std::size_t>(placement.text_variant_number), post.texts.size()) -
+        1);
+    const bool shows_price = post.has_poster || text.find("price") != std::string::npos;
+    const auto note =
+        current ? format_change_note(ctx.catalogue, post.locale,
+                      parse_stored_facts(placement.subject_facts_at_publication), *current, shows_price)
+                : ctx.catalogue.text(post.locale, texts::say("This offer is no longer available."));
+    out.text = render_post_text(text, current ? *current : parse_stored_facts(placement.latest_subject_facts),
+        post.locale, out.button_url, post.ad_label, note)
                    .html;
-    if (current && p.has_poster)
-        out.preview_url = poster_url(ctx.site_url, p.post_id, p.revision, *current);
+    if (current && post.has_poster)
+        out.preview_url = poster_url(ctx.site_url, post.post_id, post.revision, *current);
     return out;
 }
 
@@ -163,46 +164,47 @@ std::string text_with_preview_url(const events::post_requested& event)
 }
 
 void publish_post_event(
-    db::transaction& tx, const requested_placement& l, const events::post_requested& event)
+    db::transaction& tx, const requested_placement& placement, const events::post_requested& event)
 {
     const auto content = text_with_preview_url(event);
-    if (content == l.requested_content &&
-        (l.state != placement_state::requested || event.not_after == l.not_after))
+    if (content == placement.requested_content &&
+        (placement.state != placement_state::requested || event.not_after == placement.not_after))
         return;
-    tx.exec(update_placement_request, l.placement_id, content, event.not_after);
+    tx.exec(update_placement_request, placement.placement_id, content, event.not_after);
     outbox::add(tx, "publisher", event);
 }
 
-void reject_edit(db::transaction& tx, const post& p, const requested_placement& l,
+void reject_edit(db::transaction& tx, const post& post, const requested_placement& placement,
     const events::post_requested& event, base::time_point now)
 {
-    if (text_with_preview_url(event) == l.requested_content)
+    if (text_with_preview_url(event) == placement.requested_content)
         return;
-    if (db::get<bool>(tx.exec(update_placement_edit_refused, l.placement_id)[0], "is_new_trouble"))
-        notify_delivery_problem(tx, p, l.state, l.channel_id, now);
+    if (db::get<bool>(tx.exec(update_placement_edit_refused, placement.placement_id)[0], "is_new_trouble"))
+        notify_delivery_problem(tx, post, placement.state, placement.channel_id, now);
 }
 
-void save_placement_facts(
-    db::transaction& tx, const requested_placement& l, const post_facts& f, bool is_gone, bool follows)
+void save_placement_facts(db::transaction& tx, const requested_placement& placement, const post_facts& facts,
+    bool is_gone, bool follows)
 {
-    tx.exec(update_placement_facts, l.placement_id, facts_to_json(f).dump(), is_gone, follows, f.starts_at);
+    tx.exec(update_placement_facts, placement.placement_id, facts_to_json(facts).dump(), is_gone, follows,
+        facts.starts_at);
 }
 
 // An announcement is useless after the start. "We are live" and "The recording is ready" were approved for that time.
-bool is_meant_after_start(const post& p, const post_facts& approved)
+bool is_meant_after_start(const post& post, const post_facts& approved)
 {
-    return approved.starts_at && *approved.starts_at <= p.send_at;
+    return approved.starts_at && *approved.starts_at <= post.send_at;
 }
 
 // Placeholders follow the facts. A price or date that the author has typed does not, nor does "We are live".
-bool is_made_untrue(const post& p, const post_facts& approved, const post_facts& current)
+bool is_made_untrue(const post& post, const post_facts& approved, const post_facts& current)
 {
-    if (is_meant_after_start(p, approved) && approved.starts_at != current.starts_at)
+    if (is_meant_after_start(post, approved) && approved.starts_at != current.starts_at)
         return true;
-    return std::ranges::any_of(p.texts, [&](const std::string& text) {
-        const auto confirmed = validate_author_text(text, approved, p.send_at).warnings;
+    return std::ranges::any_of(post.texts, [&](const std::string& text) {
+        const auto confirmed = validate_author_text(text, approved, post.send_at).warnings;
         return std::ranges::any_of(
-            validate_author_text(text, current, p.send_at).warnings, [&](const text_finding& warning) {
+            validate_author_text(text, current, post.send_at).warnings, [&](const text_finding& warning) {
                 return std::ranges::count(confirmed, warning.found, &text_finding::found) == 0;
             });
     });
@@ -210,36 +212,36 @@ bool is_made_untrue(const post& p, const post_facts& approved, const post_facts&
 
 // Why a due post is not published now: "late_skipped", "show_began" and "show_cancelled" end it, a `hold_reason`
 // holds it. Empty: nothing blocks it.
-std::string_view find_blocking_reason(const post& p, const post_facts& approved,
+std::string_view find_blocking_reason(const post& post, const post_facts& approved,
     const std::optional<post_facts>& current, base::time_point now, bool is_late)
 {
     if (const auto starts_at = current ? current->starts_at : approved.starts_at;
-        starts_at && *starts_at <= now && !is_meant_after_start(p, approved))
+        starts_at && *starts_at <= now && !is_meant_after_start(post, approved))
         return "show_began";
     if (current && current->is_cancelled)
         return "show_cancelled";
-    if (is_late && p.late_policy == "skip")
+    if (is_late && post.late_policy == "skip")
         return "late_skipped";
     if (!current)
         return "subject_gone";
     auto changes = changed_material_facts(approved, *current);
-    if (is_meant_after_start(p, approved) && current->prices.empty()) // the sale has ended by itself
+    if (is_meant_after_start(post, approved) && current->prices.empty()) // the sale has ended by itself
         std::erase(changes, "price");
-    if (!changes.empty() && (!p.skips_reapproval || is_made_untrue(p, approved, *current)))
+    if (!changes.empty() && (!post.skips_reapproval || is_made_untrue(post, approved, *current)))
         return "facts_changed";
-    return is_late && p.late_policy == "ask" ? "late" : "";
+    return is_late && post.late_policy == "ask" ? "late" : "";
 }
 
-void hold_or_skip_post(db::transaction& tx, post p, std::string_view obstacle, base::time_point now)
+void hold_or_skip_post(db::transaction& tx, post post, std::string_view obstacle, base::time_point now)
 {
     using texts::say;
     const bool is_missed =
         obstacle == "show_began" || obstacle == "show_cancelled" || obstacle == "late_skipped";
-    p.state = is_missed ? post_state::done : post_state::held;
-    tx.exec(update_post_sending_state, p.post_id, p.state,
+    post.state = is_missed ? post_state::done : post_state::held;
+    tx.exec(update_post_sending_state, post.post_id, post.state,
         is_missed ? std::nullopt : std::optional(std::string(obstacle)));
     if (is_missed)
-        tx.exec(update_placements_missed, p.post_id, std::string(obstacle));
+        tx.exec(update_placements_missed, post.post_id, std::string(obstacle));
     const auto text =
         obstacle == "show_began"
             ? say("The post about “{title}” was not published because the event has already started.")
@@ -251,12 +253,12 @@ void hold_or_skip_post(db::transaction& tx, post p, std::string_view obstacle, b
             ? say("The post about “{title}” missed its scheduled time. Publish it now or cancel it.")
             : say("The price, time or venue of “{title}” has changed since you approved the post. Review the "
                   "post and approve it again.");
-    notify_approvers(tx, p,
+    notify_approvers(tx, post,
         events::notification_requested(events::sender::school(), {},
-            "stopped/" + base::to_string(p.post_id) + "/" + base::to_iso8601(now),
+            "stopped/" + base::to_string(post.post_id) + "/" + base::to_iso8601(now),
             obstacle == "facts_changed" ? say("A post is awaiting approval")
                                         : say("A post was not published"),
-            text, {{"title", p.subject_title}}));
+            text, {{"title", post.subject_title}}));
 }
 
 } // namespace
@@ -273,35 +275,35 @@ std::vector<base::uuid> list_due_posts(db::transaction& tx)
 
 void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const base::uuid& post_id)
 {
-    const auto p = lock_post(tx, post_id);
+    const auto post = lock_post(tx, post_id);
     const auto due = tx.exec(select_due_post, post_id);
-    if (!p || due.empty())
+    if (!post || due.empty())
         return;
     tx.exec(update_post_sending_state, post_id, post_state::done, std::optional<std::string>());
     if (!db::get<bool>(due[0], "has_waiting"))
         return;
     const auto now = db::get<base::time_point>(due[0], "now");
     const auto late_at = db::get<base::time_point>(due[0], "late_at");
-    const auto current = load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id);
+    const auto current = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
     const auto approved = db::get<std::string>(due[0], "approved_facts");
     const auto obstacle = find_blocking_reason(
-        *p, approved.empty() ? post_facts() : parse_stored_facts(approved), current, now, late_at <= now);
+        *post, approved.empty() ? post_facts() : parse_stored_facts(approved), current, now, late_at <= now);
     metrics::get_counter("coursegate_posts_due_total", "Due posts processed, by outcome",
         {{"outcome", obstacle.empty() ? "requested" : std::string(obstacle)}})
         .increment();
     if (!obstacle.empty() || !current) {
-        hold_or_skip_post(tx, *p, obstacle, now);
+        hold_or_skip_post(tx, *post, obstacle, now);
         return;
     }
     for (const auto& channel_id :
         db::column<base::uuid>(tx.exec(update_placements_forbidden, post_id), "channel_id"))
-        notify_delivery_problem(tx, *p, placement_state::refused, channel_id, now);
+        notify_delivery_problem(tx, *post, placement_state::refused, channel_id, now);
     auto not_after = current->starts_at > now ? current->starts_at : std::nullopt;
-    if (p->late_policy != "send")
+    if (post->late_policy != "send")
         not_after = std::min(late_at, not_after.value_or(late_at));
     const auto asked = tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);
     for (const auto& l : db::read_all<requested_placement>(asked)) {
-        publish_post_event(tx, l, build_post_event(ctx, *p, l, current));
+        publish_post_event(tx, l, build_post_event(ctx, *post, l, current));
         save_placement_facts(tx, l, *current, false, true);
     }
 }
@@ -313,39 +315,39 @@ std::vector<base::uuid> list_outdated_posts(db::transaction& tx, bool compares_f
 
 void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, const base::uuid& post_id)
 {
-    const auto p = lock_post(tx, post_id);
-    if (!p)
+    const auto post = lock_post(tx, post_id);
+    if (!post)
         return;
-    const auto current = load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id);
+    const auto current = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
     for (const auto& row : tx.exec(select_scheduled_post, post_id)) { // asked now, there is time to answer
         const auto now = db::get<base::time_point>(row, "now");
         const auto approved = parse_stored_facts(db::get<std::string>(row, "approved_facts"));
-        if (const auto obstacle = find_blocking_reason(*p, approved, current, now, false);
+        if (const auto obstacle = find_blocking_reason(*post, approved, current, now, false);
             obstacle == "facts_changed")
-            hold_or_skip_post(tx, *p, obstacle, now);
+            hold_or_skip_post(tx, *post, obstacle, now);
     }
     const auto json = current ? std::optional(facts_to_json(*current).dump()) : std::nullopt;
     for (const auto& row : tx.exec(select_outdated_placements, post_id, json)) {
-        const auto l = db::read<requested_placement>(row);
+        const auto placement = db::read<requested_placement>(row);
         const auto now = db::get<base::time_point>(row, "now");
-        const auto last = parse_stored_facts(l.latest_subject_facts);
+        const auto last = parse_stored_facts(placement.latest_subject_facts);
         // The sale and the show end by themselves: after the start, only a new time or a cancellation causes an edit.
         const bool is_past = last.starts_at && *last.starts_at <= now &&
                              (!current || (current->starts_at == last.starts_at &&
                                               current->is_cancelled == last.is_cancelled));
-        auto event = build_post_event(ctx, *p, l, is_past ? last : current);
+        auto event = build_post_event(ctx, *post, placement, is_past ? last : current);
         // An edit never sends a post. If the post is not published yet, the bot reports it as missed, and dispatch_due_post()
         // evaluates it again with the new facts.
-        if (l.state != placement_state::requested || !current ||
+        if (placement.state != placement_state::requested || !current ||
             !changed_material_facts(last, *current).empty())
             event.not_after = now;
         const bool has_news = !is_past || db::get<bool>(row, "is_stale");
         if (has_news && db::get<bool>(row, "is_channel_gone") && !event.is_withdrawn)
-            reject_edit(tx, *p, l, event, now);
+            reject_edit(tx, *post, placement, event, now);
         else if (has_news)
-            publish_post_event(tx, l, event);
+            publish_post_event(tx, placement, event);
         // A show that has ended stays followed: one that did not take place may still get a new date.
-        save_placement_facts(tx, l, current.value_or(last), !current, !event.is_withdrawn);
+        save_placement_facts(tx, placement, current.value_or(last), !current, !event.is_withdrawn);
     }
     tx.exec(update_placements_fresh, post_id);
 }

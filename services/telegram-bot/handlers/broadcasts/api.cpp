@@ -11,21 +11,23 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-nlohmann::json recipient_counts_json(const recipient_counts& n)
+nlohmann::json recipient_counts_json(const recipient_counts& counts)
 {
-    return {{"by_telegram", n.by_telegram}, {"by_email", n.by_email}, {"unreachable", n.unreachable},
-        {"limited", n.limited}};
+    return {{"by_telegram", counts.by_telegram}, {"by_email", counts.by_email},
+        {"unreachable", counts.unreachable}, {"limited", counts.limited}};
 }
 
-nlohmann::json broadcast_json(const broadcast& b)
+nlohmann::json broadcast_json(const broadcast& broadcast)
 {
-    auto outcomes = recipient_counts_json(delivery_counts(b));
-    outcomes["failed"] = b.failed_count;
-    return {{"broadcast_id", base::to_string(b.id)}, {"course_ids", b.courses}, {"audience", to_string(b.to)},
-        {"subject", b.subject}, {"text", b.text}, {"is_offer", b.is_offer}, {"is_automatic", b.is_automatic},
-        {"state", site::json_of(b.state)}, {"recipient_count", b.recipient_count}, {"outcomes", outcomes},
-        {"send_at", site::json_of(b.send_at)}, {"has_lost_permissions", b.has_lost_permissions},
-        {"created_at", base::to_iso8601(b.created_at)}};
+    auto outcomes = recipient_counts_json(delivery_counts(broadcast));
+    outcomes["failed"] = broadcast.failed_count;
+    return {{"broadcast_id", base::to_string(broadcast.id)}, {"course_ids", broadcast.courses},
+        {"audience", to_string(broadcast.to)}, {"subject", broadcast.subject}, {"text", broadcast.text},
+        {"is_offer", broadcast.is_offer}, {"is_automatic", broadcast.is_automatic},
+        {"state", site::json_of(broadcast.state)}, {"recipient_count", broadcast.recipient_count},
+        {"outcomes", outcomes}, {"send_at", site::json_of(broadcast.send_at)},
+        {"has_lost_permissions", broadcast.has_lost_permissions},
+        {"created_at", base::to_iso8601(broadcast.created_at)}};
 }
 
 // A text that is left out is the default, and so is the subject that is left out with it.
@@ -86,10 +88,10 @@ async::task<http::response> preview_broadcast_route(
 {
     const auto params = parse_broadcast_input(ctx, request, who);
     const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        const auto b = params.to_broadcast(tx, who);
-        auto stored = preview_broadcast(tx, b, available_transports(ctx.bot_ctx));
+        const auto broadcast = params.to_broadcast(tx, who);
+        auto stored = preview_broadcast(tx, broadcast, available_transports(ctx.bot_ctx));
         stored.example.locale = who.language.empty() ? "en" : who.language;
-        const auto personalized = personalize_broadcast(ctx.bot_ctx, b, stored.example);
+        const auto personalized = personalize_broadcast(ctx.bot_ctx, broadcast, stored.example);
         return nlohmann::json{{"reach", recipient_counts_json(stored.reach)},
             {"without_account", stored.without_account}, {"subject", personalized.heading},
             {"text", personalized.body.plain}};
@@ -104,10 +106,10 @@ async::task<http::response> send_broadcast_route(
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            auto b = params.to_broadcast(tx, who);
-            b.id = base::new_uuid();
-            send_broadcast(tx, ctx.bot_ctx, by, b);
-            return site::json_response(202, broadcast_json(find_broadcast(tx, b.id).value()));
+            auto broadcast = params.to_broadcast(tx, who);
+            broadcast.id = base::new_uuid();
+            send_broadcast(tx, ctx.bot_ctx, by, broadcast);
+            return site::json_response(202, broadcast_json(find_broadcast(tx, broadcast.id).value()));
         });
 }
 
@@ -136,9 +138,9 @@ async::task<http::response> get_broadcast_route(
     query.reject_unread_fields();
     const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         auto out = broadcast_json(load_visible_broadcast(tx, who, id));
-        const auto shape = [](const recipient_outcome& r) {
-            return nlohmann::json{
-                {"user_id", site::json_or_null(r.user_id)}, {"outcome", site::json_of(r.outcome)}};
+        const auto shape = [](const recipient_outcome& recipient) {
+            return nlohmann::json{{"user_id", site::json_or_null(recipient.user_id)},
+                {"outcome", site::json_of(recipient.outcome)}};
         };
         const auto next = [&](const recipient_outcome&) { return std::to_string(skipped + limit); };
         out.update(site::list_response(
@@ -162,13 +164,13 @@ async::task<http::response> stop_broadcast_route(
 }
 
 nlohmann::json automated_message_json(
-    db::transaction& tx, const site_context& ctx, const automated_message& a)
+    db::transaction& tx, const site_context& ctx, const automated_message& automated)
 {
     const auto found =
-        preview_broadcast(tx, as_broadcast(ctx.bot_ctx, a, "en"), available_transports(ctx.bot_ctx));
-    return {{"occasion", site::json_of(a.who)}, {"is_enabled", a.is_enabled},
-        {"subject", site::json_of(a.subject)}, {"text", site::json_of(a.text)}, {"is_offer", a.is_offer},
-        {"reach", recipient_counts_json(found.reach)}};
+        preview_broadcast(tx, as_broadcast(ctx.bot_ctx, automated, "en"), available_transports(ctx.bot_ctx));
+    return {{"occasion", site::json_of(automated.who)}, {"is_enabled", automated.is_enabled},
+        {"subject", site::json_of(automated.subject)}, {"text", site::json_of(automated.text)},
+        {"is_offer", automated.is_offer}, {"reach", recipient_counts_json(found.reach)}};
 }
 
 async::task<http::response> automated_messages_route(
@@ -190,22 +192,24 @@ async::task<http::response> automated_messages_route(
 async::task<http::response> put_automated_message_route(
     const site_context& ctx, http::request& request, const site::visitor& who)
 {
-    automated_message a;
-    a.course_id = site::path_id(request, "course_id");
+    automated_message automated;
+    automated.course_id = site::path_id(request, "course_id");
     site::body_reader body(request);
-    a.who = validate_trigger(body.text("occasion"), "occasion");
-    a.is_enabled = body.flag("is_enabled");
-    a.is_offer = body.optional_flag("is_offer").value_or(false);
-    a.changed_by = who.user_id;
-    const auto content = parse_content(body, ctx, a.who, who);
+    automated.who = validate_trigger(body.text("occasion"), "occasion");
+    automated.is_enabled = body.flag("is_enabled");
+    automated.is_offer = body.optional_flag("is_offer").value_or(false);
+    automated.changed_by = who.user_id;
+    const auto content = parse_content(body, ctx, automated.who, who);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            resolve_broadcast_target(tx, who, {{}, a.course_id}); // checks the permission and the course
-            set_automated_message(tx, ctx.bot_ctx, by, a, content);
+            resolve_broadcast_target(
+                tx, who, {{}, automated.course_id}); // checks the permission and the course
+            set_automated_message(tx, ctx.bot_ctx, by, automated, content);
             return site::json_response(
-                200, automated_message_json(tx, ctx, load_automated_message(tx, a.course_id, a.who)));
+                200, automated_message_json(
+                         tx, ctx, load_automated_message(tx, automated.course_id, automated.who)));
         });
 }
 

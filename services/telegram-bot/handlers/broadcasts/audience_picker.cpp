@@ -40,20 +40,20 @@ async::task<response> show_audience_picker(
         out.without_account = count_students_without_account(tx, {course_id});
         return out;
     });
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto course = std::to_string(course_id);
-    message m;
-    m.html = "<b>" + escape_truncated(found.course_title, 120) + "</b>\n" +
-             v.text(say("Select the recipients. Each student gets the message here or by email."));
+    message reply;
+    reply.html = "<b>" + escape_truncated(found.course_title, 120) + "</b>\n" +
+                 tr.text(say("Select the recipients. Each student gets the message here or by email."));
     for (const auto& [a, size] : found.sizes)
-        m.rows.push_back({callback_button(
-            audience_title(v, a) + ": " + v.number(size), "cast_to_" + course + "_" + to_string(a))});
-    m.rows.push_back({callback_button(v.text(say("Passed a lesson…")), "cast_passed_" + course + "_0")});
-    m.rows.push_back(
-        {callback_button(v.text(say("Have not passed a lesson…")), "cast_unpassed_" + course + "_0")});
-    append_without_account(m, ctx, v, found.without_account, {course_id});
-    m.rows.push_back({callback_button(v.text(say("Cancel")), "staff_never")});
-    co_return response::edit_or_send(update, std::move(m));
+        reply.rows.push_back({callback_button(
+            audience_title(tr, a) + ": " + tr.number(size), "cast_to_" + course + "_" + to_string(a))});
+    reply.rows.push_back({callback_button(tr.text(say("Passed a lesson…")), "cast_passed_" + course + "_0")});
+    reply.rows.push_back(
+        {callback_button(tr.text(say("Have not passed a lesson…")), "cast_unpassed_" + course + "_0")});
+    append_without_account(reply, ctx, tr, found.without_account, {course_id});
+    reply.rows.push_back({callback_button(tr.text(say("Cancel")), "staff_never")});
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 } // namespace
@@ -68,19 +68,21 @@ response permission_denied_reply(const update_context& update)
     return response::edit_or_send(update, gateway_error_message(update.tr, "forbidden"));
 }
 
-std::string audience_title(const texts::localizer& localizer, const audience& a, const std::string& lesson)
+std::string audience_title(
+    const texts::localizer& localizer, const audience& audience, const std::string& lesson)
 {
-    if (a.who == audience::kind::one)
+    if (audience.who == audience::kind::one)
         return localizer.text(say("One student"));
-    auto named = audience_in_courses(a, {});
+    auto named = audience_in_courses(audience, {});
     if (!lesson.empty())
         named.parts.front().title = truncate_text(lesson, 80);
     return site::describe_audience(localizer, named);
 }
 
-std::string audience_title(const texts::localizer& localizer, const broadcast& b)
+std::string audience_title(const texts::localizer& localizer, const broadcast& broadcast)
 {
-    return b.filter ? site::describe_audience(localizer, *b.filter) : audience_title(localizer, b.to);
+    return broadcast.filter ? site::describe_audience(localizer, *broadcast.filter)
+                            : audience_title(localizer, broadcast.to);
 }
 
 async::task<response> show_course_picker(
@@ -95,20 +97,20 @@ async::task<response> show_course_picker(
         all, [&](const site::course_title& c) { return !can_message_students(update, c.course_id); });
     if (all.size() == 1)
         co_return co_await show_audience_picker(ctx, update, all.front().course_id);
-    const auto& v = update.tr;
-    message m;
-    m.html = all.empty() ? v.text(say("You do not have permission to message students in any course."))
-                         : v.text(say("Select the course whose students you want to message."));
+    const auto& tr = update.tr;
+    message reply;
+    reply.html = all.empty() ? tr.text(say("You do not have permission to message students in any course."))
+                             : tr.text(say("Select the course whose students you want to message."));
     // "cast_new_0_<page>"
     const auto here = paginate(all.size(), pressed.number_at(3));
     for (auto i = here.from; i < here.to; ++i)
-        m.rows.push_back({callback_button(
+        reply.rows.push_back({callback_button(
             truncate_text(all[i].title, 60), "cast_new_" + std::to_string(all[i].course_id))});
     if (auto pages = page_buttons(here, [](std::int64_t n) { return "cast_new_0_" + std::to_string(n); });
         !pages.empty())
-        m.rows.push_back(std::move(pages));
-    m.rows.push_back({callback_button(v.text(say("Cancel")), "staff_never")});
-    co_return response::edit_or_send(update, std::move(m));
+        reply.rows.push_back(std::move(pages));
+    reply.rows.push_back({callback_button(tr.text(say("Cancel")), "staff_never")});
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 async::task<response> show_lesson_picker(
@@ -122,16 +124,17 @@ async::task<response> show_lesson_picker(
         [&](db::transaction& tx) { return courses::load_course_lessons(tx, course_id); });
     std::erase_if(lessons, [](const courses::lesson& l) { return l.is_removed || l.gradable_steps == 0; });
 
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto course = std::to_string(course_id);
     const auto here = paginate(lessons.size(), pressed.number_at(3) + 1);
-    message m;
-    m.html = v.text(say("Select a lesson to filter recipients."));
+    message reply;
+    reply.html = tr.text(say("Select a lesson to filter recipients."));
     for (auto i = here.from; i < here.to; ++i)
-        m.rows.push_back({callback_button(truncate_text(lessons[i].name(), 60),
+        reply.rows.push_back({callback_button(truncate_text(lessons[i].name(), 60),
             "cast_to_" + course + "_" + which + "_" + std::to_string(lessons[i].id))});
-    m.rows.push_back(pagination_row(v, here, "cast_" + which + "_" + course + "_", "cast_new_" + course));
-    co_return response::edit_or_send(update, std::move(m));
+    reply.rows.push_back(
+        pagination_row(tr, here, "cast_" + which + "_" + course + "_", "cast_new_" + course));
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 } // namespace coursegate::telegram_bot

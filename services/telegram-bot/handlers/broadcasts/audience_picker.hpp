@@ -23,7 +23,8 @@ async::task<response> show_lesson_picker(
 
 // "Passed “Loops”", as plain text; `lesson` is the lesson's title, if the audience names a lesson and the title is
 // known.
-std::string audience_title(const texts::localizer& tr, const audience& a, const std::string& lesson = {});
-std::string audience_title(const texts::localizer& tr, const broadcast& b);
+std::string audience_title(
+    const texts::localizer& tr, const audience& audience, const std::string& lesson = {});
+std::string audience_title(const texts::localizer& tr, const broadcast& broadcast);
 
 } // namespace coursegate::telegram_bot

@@ -27,20 +27,21 @@ struct rejected_form
 };
 
 nlohmann::json automated_message_section(db::transaction& tx, const bot_context& ctx,
-    const texts::localizer& localizer, automated_message a, const rejected_form& sent)
+    const texts::localizer& localizer, automated_message automated, const rejected_form& sent)
 {
-    const auto b = as_broadcast(ctx, a, localizer.language());
-    const bool was_sent = sent.values.occasion == base::name_of(a.who);
-    auto out = site::json_of(was_sent ? sent.values
-                                      : automated_message_input{std::string(base::name_of(a.who)), b.subject,
-                                            b.text, b.is_offer ? "on" : ""});
+    const auto broadcast = as_broadcast(ctx, automated, localizer.language());
+    const bool was_sent = sent.values.occasion == base::name_of(automated.who);
+    auto out =
+        site::json_of(was_sent ? sent.values
+                               : automated_message_input{std::string(base::name_of(automated.who)),
+                                     broadcast.subject, broadcast.text, broadcast.is_offer ? "on" : ""});
     if (was_sent)
         out["wrong"][sent.error.field] = sent.error.sentence;
-    const auto found = preview_broadcast(tx, b, available_transports(ctx));
-    out["audience"] = audience_title(localizer, b.to);
-    out["is_enabled"] = a.is_enabled;
+    const auto found = preview_broadcast(tx, broadcast, available_transports(ctx));
+    out["audience"] = audience_title(localizer, broadcast.to);
+    out["is_enabled"] = automated.is_enabled;
     out["reach"] = found.reach.reachable() + found.reach.limited > 0
-                       ? format_recipient_counts(localizer, b.to, found.reach)
+                       ? format_recipient_counts(localizer, broadcast.to, found.reach)
                        : "";
     out["would_go"] = localizer.plural(texts::say("If enabled, this would be sent to {n} student now."),
         texts::say("If enabled, this would be sent to {n} students now."), found.reach.reachable());
@@ -66,11 +67,11 @@ async::task<http::response> show_automated_messages(const site_context& ctx, con
         out["without_account"] = without_account_json(site::page_translator(ctx.pages, who),
             count_students_without_account(tx, {courses.front()}), {courses.front()});
         for (const auto occasion : automation_triggers) {
-            auto a = load_automated_message(tx, courses.front(), occasion);
-            if (!a.is_enabled)
-                a.changed_by = who.user_id;
-            out["messages"].push_back(
-                automated_message_section(tx, ctx.bot_ctx, site::page_translator(ctx.pages, who), a, sent));
+            auto automated = load_automated_message(tx, courses.front(), occasion);
+            if (!automated.is_enabled)
+                automated.changed_by = who.user_id;
+            out["messages"].push_back(automated_message_section(
+                tx, ctx.bot_ctx, site::page_translator(ctx.pages, who), automated, sent));
         }
         return out;
     });
@@ -91,26 +92,27 @@ async::task<http::response> automated_messages_page(
 async::task<http::response> handle_automation_form(
     const site_context& ctx, http::request& request, const site::visitor& who)
 {
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    rejected_form sent{site::read_fields<automated_message_input>(f, {"is_offer"}), {}};
-    automated_message a;
-    a.course_id = f.id("course");
-    a.who = validate_trigger(sent.values.occasion, "occasion");
-    a.is_enabled = f.text("switch") == "on";
-    a.is_offer = sent.values.is_offer == "on";
-    a.changed_by = who.user_id;
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    rejected_form sent{site::read_fields<automated_message_input>(form, {"is_offer"}), {}};
+    automated_message automated;
+    automated.course_id = form.id("course");
+    automated.who = validate_trigger(sent.values.occasion, "occasion");
+    automated.is_enabled = form.text("switch") == "on";
+    automated.is_offer = sent.values.is_offer == "on";
+    automated.changed_by = who.user_id;
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     sent.error =
         co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
-            resolve_broadcast_target(tx, who, {{}, a.course_id}); // checks the permission and the course
+            resolve_broadcast_target(
+                tx, who, {{}, automated.course_id}); // checks the permission and the course
             set_automated_message(
-                tx, ctx.bot_ctx, by, a, validate_content({sent.values.subject, sent.values.text}));
+                tx, ctx.bot_ctx, by, automated, validate_content({sent.values.subject, sent.values.text}));
         }));
     if (!sent.error.empty())
-        co_return co_await show_automated_messages(ctx, who, a.course_id, sent);
-    co_return http::response::redirect(
-        "/admin/automated-messages?course=" + std::to_string(a.course_id) + "#" + sent.values.occasion);
+        co_return co_await show_automated_messages(ctx, who, automated.course_id, sent);
+    co_return http::response::redirect("/admin/automated-messages?course=" +
+                                       std::to_string(automated.course_id) + "#" + sent.values.occasion);
 }
 
 } // namespace

@@ -10,15 +10,15 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-void send_to_due_recipients(db::transaction& tx, const bot_context& ctx, const automated_message& a)
+void send_to_due_recipients(db::transaction& tx, const bot_context& ctx, const automated_message& automated)
 {
-    if (is_course_archived(tx, a.course_id)) // its progress is no longer synced
+    if (is_course_archived(tx, automated.course_id)) // its progress is no longer synced
         return;
-    const auto writer = find_student_by_id(tx, a.changed_by);
-    auto b = as_broadcast(ctx, a, (writer ? writer->locale : texts::user_locale{}).language);
-    b.id = base::new_uuid();
-    if (preview_broadcast(tx, b, available_transports(ctx)).reach.reachable() > 0)
-        send_broadcast(tx, ctx, {}, std::move(b));
+    const auto writer = find_student_by_id(tx, automated.changed_by);
+    auto broadcast = as_broadcast(ctx, automated, (writer ? writer->locale : texts::user_locale{}).language);
+    broadcast.id = base::new_uuid();
+    if (preview_broadcast(tx, broadcast, available_transports(ctx)).reach.reachable() > 0)
+        send_broadcast(tx, ctx, {}, std::move(broadcast));
 }
 
 } // namespace
@@ -41,11 +41,11 @@ audience validate_audience(std::string_view name, const std::string& field)
     return parse_audience(older_name).value_or(audience{audience::kind::filtered, 0, terms});
 }
 
-base::time_point validate_send_time(base::time_point t, const std::string& field)
+base::time_point validate_send_time(base::time_point time, const std::string& field)
 {
-    if (t <= base::now() || t > base::now() + std::chrono::days(90))
+    if (time <= base::now() || time > base::now() + std::chrono::days(90))
         throw site::validation_error(field, texts::say("Select a time within the next 90 days."));
-    return t;
+    return time;
 }
 
 audience::kind validate_trigger(std::string_view name, const std::string& field)
@@ -64,39 +64,42 @@ targeted_draft resolve_broadcast_target(
         wanted = std::vector{*target.course_id};
     }
     targeted_draft out;
-    auto& b = out.draft;
-    b.to = target.to;
-    b.written_by = who.user_id;
+    auto& broadcast = out.draft;
+    broadcast.to = target.to;
+    broadcast.written_by = who.user_id;
     const auto titles = site::course_titles(tx, wanted);
     for (const auto& c : titles)
-        b.courses.push_back(c.course_id);
-    if (target.course_id && b.courses.empty())
+        broadcast.courses.push_back(c.course_id);
+    if (target.course_id && broadcast.courses.empty())
         throw site::request_error(
             site::error_kind::not_found, site::slug::course_not_found, "Course not found.", "course_id");
     if (target.student) {
-        out.reader = find_recipient_profile(tx, *target.student, b.courses, who.user_id, may.changes_all);
+        out.reader =
+            find_recipient_profile(tx, *target.student, broadcast.courses, who.user_id, may.changes_all);
         if (!out.reader)
             throw site::not_found("Student not found.", "user_id");
-        b.to = {audience::kind::one, 0};
-        b.student = target.student;
-        b.courses = {out.reader->course_id};
+        broadcast.to = {audience::kind::one, 0};
+        broadcast.student = target.student;
+        broadcast.courses = {out.reader->course_id};
     }
-    else if (!b.courses.empty()) {
-        b.filter = site::require_audience(tx, who,
-            {site::parse_audience_terms(to_string(b.to), "audience"), target.course_id},
+    else if (!broadcast.courses.empty()) {
+        broadcast.filter = site::require_audience(tx, who,
+            {site::parse_audience_terms(to_string(broadcast.to), "audience"), target.course_id},
             site::audience_use::message);
-        std::erase_if(b.courses, [&](auto c) { return !std::ranges::binary_search(b.filter->courses(), c); });
+        std::erase_if(broadcast.courses,
+            [&](auto c) { return !std::ranges::binary_search(broadcast.filter->courses(), c); });
     }
-    for (const auto course_id : b.courses)
-        b.course_title += (b.course_title.empty() ? "" : ", ") + site::find_course_title(titles, course_id);
+    for (const auto course_id : broadcast.courses)
+        broadcast.course_title +=
+            (broadcast.course_title.empty() ? "" : ", ") + site::find_course_title(titles, course_id);
     return out;
 }
 
-void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast b)
+void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast broadcast)
 {
-    save_broadcast_draft(tx, b);
-    if (start_broadcast(tx, by, b) && !b.send_at)
-        snapshot_recipients(tx, b, available_transports(ctx));
+    save_broadcast_draft(tx, broadcast);
+    if (start_broadcast(tx, by, broadcast) && !broadcast.send_at)
+        snapshot_recipients(tx, broadcast, available_transports(ctx));
 }
 
 broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, const base::uuid& id)
@@ -110,44 +113,44 @@ broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, 
     return *found;
 }
 
-bool can_stop_broadcast(const site::staff_rights& may, const broadcast& b)
+bool can_stop_broadcast(const site::staff_rights& may, const broadcast& broadcast)
 {
-    return std::ranges::all_of(b.courses, [&](auto c) { return may.can_edit(c); });
+    return std::ranges::all_of(broadcast.courses, [&](auto c) { return may.can_edit(c); });
 }
 
 void authorize_and_stop(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& id)
 {
-    const auto b = load_visible_broadcast(tx, who, id);
-    for (const auto course_id : b.courses)
+    const auto broadcast = load_visible_broadcast(tx, who, id);
+    for (const auto course_id : broadcast.courses)
         site::require_can_edit(rights_of(who), course_id, "id");
-    stop_broadcast(tx, by, b);
+    stop_broadcast(tx, by, broadcast);
 }
 
-broadcast as_broadcast(const bot_context& ctx, const automated_message& a, std::string_view language)
+broadcast as_broadcast(const bot_context& ctx, const automated_message& automated, std::string_view language)
 {
-    const auto ready = default_message(ctx.texts, a.who, language);
+    const auto ready = default_message(ctx.texts, automated.who, language);
     broadcast out;
-    out.courses = {a.course_id};
-    out.to = {a.who, 0};
-    out.subject = a.subject.value_or(ready.subject);
-    out.text = a.text.value_or(ready.text);
-    out.is_offer = a.is_offer;
+    out.courses = {automated.course_id};
+    out.to = {automated.who, 0};
+    out.subject = automated.subject.value_or(ready.subject);
+    out.text = automated.text.value_or(ready.text);
+    out.is_offer = automated.is_offer;
     out.is_automatic = true;
-    out.written_by = a.changed_by;
+    out.written_by = automated.changed_by;
     return out;
 }
 
 void set_automated_message(db::transaction& tx, const bot_context& ctx, const site::actor& by,
-    automated_message a, const message_content& content)
+    automated_message automated, const message_content& content)
 {
-    const auto ready = default_message(ctx.texts, a.who, "en");
+    const auto ready = default_message(ctx.texts, automated.who, "en");
     const auto in_english = translate_default_text(ctx.texts, content, "en");
-    a.subject = in_english.subject == ready.subject ? std::nullopt : std::optional(content.subject);
-    a.text = in_english.text == ready.text ? std::nullopt : std::optional(content.text);
-    save_automated_message(tx, by, a);
-    if (a.is_enabled)
-        send_to_due_recipients(tx, ctx, a);
+    automated.subject = in_english.subject == ready.subject ? std::nullopt : std::optional(content.subject);
+    automated.text = in_english.text == ready.text ? std::nullopt : std::optional(content.text);
+    save_automated_message(tx, by, automated);
+    if (automated.is_enabled)
+        send_to_due_recipients(tx, ctx, automated);
 }
 
 async::task<void> send_automated_messages(bot_context& ctx)

@@ -23,7 +23,7 @@ struct broadcast_target
 // An empty name is everybody. Throws site::request_error naming `field`.
 audience validate_audience(std::string_view name, const std::string& field);
 // Throws site::request_error naming `field` unless the time is ahead, and within 90 days.
-base::time_point validate_send_time(base::time_point t, const std::string& field);
+base::time_point validate_send_time(base::time_point time, const std::string& field);
 audience::kind validate_trigger(std::string_view name, const std::string& field);
 
 struct targeted_draft
@@ -36,24 +36,24 @@ struct targeted_draft
 targeted_draft resolve_broadcast_target(
     db::transaction& tx, const site::visitor& who, const broadcast_target& target);
 
-// Stores `b` with its recipients and wakes the broadcaster. Changes nothing if `b.id` was sent before. A crash before
+// Stores `broadcast` with its recipients and wakes the broadcaster. Changes nothing if `broadcast.id` was sent before. A crash before
 // COMMIT sends nothing; after it, any instance delivers the messages (broadcaster.hpp). The recipients of a scheduled
 // broadcast are chosen when it is due.
-void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast b);
+void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast broadcast);
 
 // A sent or scheduled broadcast, whose courses and audience `who` may see. Throws site::request_error (not_found).
 broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, const base::uuid& id);
-bool can_stop_broadcast(const site::staff_rights& may, const broadcast& b);
+bool can_stop_broadcast(const site::staff_rights& may, const broadcast& broadcast);
 // Throws site::request_error (not_found, forbidden).
 void authorize_and_stop(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& id);
 
-// The broadcast that `a` would send now, with its default content in `language`.
-broadcast as_broadcast(const bot_context& ctx, const automated_message& a, std::string_view language);
-// Stores `a` with this content; default content is not stored. If `a` is on, the first messages go out with this
+// The broadcast that `automated` would send now, with its default content in `language`.
+broadcast as_broadcast(const bot_context& ctx, const automated_message& automated, std::string_view language);
+// Stores `automated` with this content; default content is not stored. If `automated` is on, the first messages go out with this
 // transaction.
 void set_automated_message(db::transaction& tx, const bot_context& ctx, const site::actor& by,
-    automated_message a, const message_content& content);
+    automated_message automated, const message_content& content);
 // A timer. One transaction records each recipient's trigger together with the broadcast: after a crash before COMMIT
 // the next check finds the same recipients, and after it no instance finds them again.
 async::task<void> send_automated_messages(bot_context& ctx);

@@ -27,44 +27,45 @@ constexpr auto cleanup_interval = 1h;
 constexpr std::chrono::seconds sleep_interval{5};
 
 // The end of the recipient's quiet hours, if they are in effect now.
-std::optional<base::time_point> recipient_quiet_until(const recipient& r)
+std::optional<base::time_point> recipient_quiet_until(const recipient& recipient)
 {
-    if (!r.quiet_from || !r.quiet_to)
+    if (!recipient.quiet_from || !recipient.quiet_to)
         return std::nullopt;
-    return quiet_until(
-        {std::chrono::minutes(*r.quiet_from), std::chrono::minutes(*r.quiet_to), r.time_zone}, base::now());
+    return quiet_until({std::chrono::minutes(*recipient.quiet_from),
+                           std::chrono::minutes(*recipient.quiet_to), recipient.time_zone},
+        base::now());
 }
 
 // Adds the messages to the send queue and to the mail queue. Returns how many may go out now.
-int enqueue_batch(
-    db::transaction& tx, const bot_context& ctx, const broadcast& b, const std::vector<recipient>& all)
+int enqueue_batch(db::transaction& tx, const bot_context& ctx, const broadcast& broadcast,
+    const std::vector<recipient>& all)
 {
     int ready = 0;
     std::vector<new_message> messages;
-    for (const auto& r : all) {
-        const auto not_before = recipient_quiet_until(r);
+    for (const auto& recipient : all) {
+        const auto not_before = recipient_quiet_until(recipient);
         ready += not_before ? 0 : 1;
-        if (r.email_id) {
-            auto content = to_email(ctx, b, r);
-            mail::queued_email l;
-            l.id = *r.email_id;
-            l.kind = broadcast_kind;
-            l.user_id = r.user_id;
-            l.language = r.locale;
-            l.subject = std::move(content.subject);
-            l.text = std::move(content.text);
-            l.not_before = not_before;
-            mail::enqueue(tx, l);
+        if (recipient.email_id) {
+            auto content = to_email(ctx, broadcast, recipient);
+            mail::queued_email email;
+            email.id = *recipient.email_id;
+            email.kind = broadcast_kind;
+            email.user_id = recipient.user_id;
+            email.language = recipient.locale;
+            email.subject = std::move(content.subject);
+            email.text = std::move(content.text);
+            email.not_before = not_before;
+            mail::enqueue(tx, email);
             continue;
         }
-        auto& m = messages.emplace_back();
-        m.bot = r.bot;
-        m.chat_id = r.chat_id;
-        m.key = broadcast_message_key(b.id, r.chat_id);
-        m.not_before = not_before;
-        m.priority = message_priority::broadcast;
-        m.content = to_telegram_message(ctx, b, r);
-        m.resend_if_unconfirmed = false;
+        auto& outgoing = messages.emplace_back();
+        outgoing.bot = recipient.bot;
+        outgoing.chat_id = recipient.chat_id;
+        outgoing.key = broadcast_message_key(broadcast.id, recipient.chat_id);
+        outgoing.not_before = not_before;
+        outgoing.priority = message_priority::broadcast;
+        outgoing.content = to_telegram_message(ctx, broadcast, recipient);
+        outgoing.resend_if_unconfirmed = false;
     }
     enqueue_messages(tx, messages);
     return ready;
@@ -74,7 +75,8 @@ int enqueue_batch(
 
 struct broadcaster::impl
 {
-    impl(async::executor ex, bot_context& t) : ctx(t), loop(ex, "broadcasts", [this] { return run_once(); })
+    impl(async::executor ex, bot_context& context)
+        : ctx(context), loop(ex, "broadcasts", [this] { return run_once(); })
     {
         ctx.db.on_commit(broadcasts_topic, loop.waker());
     }
@@ -104,64 +106,67 @@ struct broadcaster::impl
         const auto found = find_broadcast(tx, id);
         if (found && found->state == broadcast_state::accepted)
             snapshot_recipients(tx, *found, available_transports(ctx, found->bot));
-        auto b = lock_active_broadcast(tx, id);
-        if (!found || !b) {
+        auto broadcast = lock_active_broadcast(tx, id);
+        if (!found || !broadcast) {
             out.is_over = true;
             return out;
         }
         const auto before = std::pair(found->state, found->processed_count());
-        const auto by = available_transports(ctx, b->bot);
-        if (b->state == broadcast_state::stopping)
-            cancel_queued_messages(tx, *b);
-        const auto there = collect_broadcast_outcomes(tx, *b);
-        out.ready = there.ready + enqueue_batch(tx, ctx, *b,
-                                      assign_recipient_transports(tx, *b, there.blocked, by, "gone"));
-        out.settled = b->sent_count + b->bot_blocked_count +
-                      b->failed_count; // skipped recipients do not count toward the rate
+        const auto by = available_transports(ctx, broadcast->bot);
+        if (broadcast->state == broadcast_state::stopping)
+            cancel_queued_messages(tx, *broadcast);
+        const auto there = collect_broadcast_outcomes(tx, *broadcast);
+        out.ready = there.ready + enqueue_batch(tx, ctx, *broadcast,
+                                      assign_recipient_transports(tx, *broadcast, there.blocked, by, "gone"));
+        out.settled = broadcast->sent_count + broadcast->bot_blocked_count +
+                      broadcast->failed_count; // skipped recipients do not count toward the rate
         std::vector<std::int64_t> next;
-        if (b->state == broadcast_state::sending)
+        if (broadcast->state == broadcast_state::sending)
             for (auto capacity = pace.next_batch_size(steady::now(), out.settled, out.ready);
-                capacity > 0 && b->queued_count < b->recipient_count; --capacity)
-                next.push_back(++b->queued_count);
-        out.ready += enqueue_batch(tx, ctx, *b, assign_recipient_transports(tx, *b, next, by, "declined"));
-        if (b->state == broadcast_state::sending && there.waiting > 0 && out.ready == 0)
-            withdraw_unwanted_messages(tx, *b, by);
-        if (b->state == broadcast_state::stopping && there.waiting == 0)
-            b->state = broadcast_state::stopped;
-        else if (b->state == broadcast_state::sending && b->processed_count() >= b->recipient_count)
-            b->state = broadcast_state::done;
-        out.is_over = !b->is_in_progress();
-        save_broadcast(tx, *b);
-        const auto now = std::pair(b->state, b->processed_count());
+                capacity > 0 && broadcast->queued_count < broadcast->recipient_count; --capacity)
+                next.push_back(++broadcast->queued_count);
+        out.ready += enqueue_batch(
+            tx, ctx, *broadcast, assign_recipient_transports(tx, *broadcast, next, by, "declined"));
+        if (broadcast->state == broadcast_state::sending && there.waiting > 0 && out.ready == 0)
+            withdraw_unwanted_messages(tx, *broadcast, by);
+        if (broadcast->state == broadcast_state::stopping && there.waiting == 0)
+            broadcast->state = broadcast_state::stopped;
+        else if (broadcast->state == broadcast_state::sending &&
+                 broadcast->processed_count() >= broadcast->recipient_count)
+            broadcast->state = broadcast_state::done;
+        out.is_over = !broadcast->is_in_progress();
+        save_broadcast(tx, *broadcast);
+        const auto now = std::pair(broadcast->state, broadcast->processed_count());
         const auto known = reported.find(id);
-        if ((known == reported.end() || known->second != now) && report_progress(tx, *b))
+        if ((known == reported.end() || known->second != now) && report_progress(tx, *broadcast))
             out.reported = now;
-        out.sleeps = before == now && !out.is_over && out.ready == 0 && b->queued_count >= b->recipient_count;
+        out.sleeps = before == now && !out.is_over && out.ready == 0 &&
+                     broadcast->queued_count >= broadcast->recipient_count;
         return out;
     }
 
     // Reports progress by editing the message in which the broadcast was confirmed: every few seconds, and
     // once at the end. False: the last report was too recent.
-    bool report_progress(db::transaction& tx, const broadcast& b) const
+    bool report_progress(db::transaction& tx, const broadcast& broadcast) const
     {
-        if (b.message_id == 0)
+        if (broadcast.message_id == 0)
             return true;
-        const auto ordinal = claim_progress_report_number(tx, b.id, !b.is_in_progress());
+        const auto ordinal = claim_progress_report_number(tx, broadcast.id, !broadcast.is_in_progress());
         if (!ordinal)
             return false;
-        const auto author = find_student_by_id(tx, b.written_by);
+        const auto author = find_student_by_id(tx, broadcast.written_by);
         const texts::localizer tr(ctx.texts, author ? author->locale : texts::user_locale{});
-        new_message m;
-        m.bot = b.bot;
-        m.chat_id = b.chat_id;
-        const auto progress = "broadcast/" + base::to_string(b.id) + "/progress/";
-        m.key = progress + std::to_string(*ordinal);
-        m.content = progress_message(tr, b);
+        new_message outgoing;
+        outgoing.bot = broadcast.bot;
+        outgoing.chat_id = broadcast.chat_id;
+        const auto progress = "broadcast/" + base::to_string(broadcast.id) + "/progress/";
+        outgoing.key = progress + std::to_string(*ordinal);
+        outgoing.content = progress_message(tr, broadcast);
         if (*ordinal == 1)
-            m.edits = b.message_id;
+            outgoing.edits = broadcast.message_id;
         else // by key: if the original message was deleted, the first report became a new message
-            m.edited_message_key = progress + "1";
-        enqueue_messages(tx, {m});
+            outgoing.edited_message_key = progress + "1";
+        enqueue_messages(tx, {outgoing});
         return true;
     }
 

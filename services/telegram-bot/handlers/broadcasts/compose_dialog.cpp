@@ -30,14 +30,14 @@ std::string lesson_title(const std::vector<courses::lesson>& all, std::int64_t i
 
 response text_prompt(const update_context& update, std::int64_t course_id, const audience& to)
 {
-    message m;
-    m.html = update.tr.text(
+    message reply;
+    reply.html = update.tr.text(
         say("Enter your message. You can use Markdown. You will see a preview before it is sent."));
     if (is_automation_trigger(to.who))
-        m.rows.push_back({callback_button("📝 " + update.tr.text(say("Use message template")),
+        reply.rows.push_back({callback_button("📝 " + update.tr.text(say("Use message template")),
             "cast_ready_" + std::to_string(course_id) + "_" + to_string(to))});
-    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
-    auto out = response::edit_or_send(update, std::move(m));
+    reply.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    auto out = response::edit_or_send(update, std::move(reply));
     nlohmann::json known;
     known["course"] = course_id;
     known["to"] = to_string(to);
@@ -76,10 +76,11 @@ async::task<std::optional<broadcast>> load_selected_broadcast(
 }
 
 // The broadcast was drafted by this person in this bot; it may have been sent since.
-bool is_own_draft(const update_context& update, const std::optional<broadcast>& b)
+bool is_own_draft(const update_context& update, const std::optional<broadcast>& broadcast)
 {
-    return b && b->bot == update.bot.name && b->written_by == update.account->user_id &&
-           can_message_students(update, b->courses.front());
+    return broadcast && broadcast->bot == update.bot.name &&
+           broadcast->written_by == update.account->user_id &&
+           can_message_students(update, broadcast->courses.front());
 }
 
 site::actor audit_actor(const update_context& update)
@@ -106,42 +107,44 @@ broadcast new_draft(
 }
 
 // Stores the draft, and answers with two messages: the message as a recipient gets it, and the count with the buttons.
-async::task<response> save_and_preview_draft(bot_context& ctx, const update_context& update, broadcast b)
+async::task<response> save_and_preview_draft(
+    bot_context& ctx, const update_context& update, broadcast broadcast)
 {
     std::string lesson;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        if (b.to.who == audience::kind::passed || b.to.who == audience::kind::unpassed)
-            lesson = lesson_title(courses::load_course_lessons(tx, b.courses.front()), b.to.number);
-        return preview_broadcast(tx, b, available_transports(ctx, b.bot));
+        if (broadcast.to.who == audience::kind::passed || broadcast.to.who == audience::kind::unpassed)
+            lesson = lesson_title(
+                courses::load_course_lessons(tx, broadcast.courses.front()), broadcast.to.number);
+        return preview_broadcast(tx, broadcast, available_transports(ctx, broadcast.bot));
     });
-    const auto& v = update.tr;
-    found.example.locale = v.language();
+    const auto& tr = update.tr;
+    found.example.locale = tr.language();
     message ask;
-    ask.html = v.text(say("This is a preview of your message.")) + "\n" +
+    ask.html = tr.text(say("This is a preview of your message.")) + "\n" +
                escape_truncated(found.example.course_title, 120) + ". " +
-               escape_html(audience_title(v, b.to, lesson)) + ".\n" +
-               format_recipient_counts(v, b.to, found.reach);
+               escape_html(audience_title(tr, broadcast.to, lesson)) + ".\n" +
+               format_recipient_counts(tr, broadcast.to, found.reach);
     if (!ctx.has_mail && found.reach.unreachable > 0)
         ask.html +=
             "\n" +
-            v.text(say(
+            tr.text(say(
                 "No mail server is set up, so only people who use the Telegram bot get messages. Ask your site operator to set one up."));
     if (found.reach.by_email > 0 && !found.example.reply_to.empty())
-        ask.html += "\n" + v.text(say("Email replies go to {reply_to}."),
+        ask.html += "\n" + tr.text(say("Email replies go to {reply_to}."),
                                {{"reply_to", escape_html(found.example.reply_to)}});
     if (found.reach.reachable() > 0)
         ask.rows.push_back(
-            {callback_button("📣 " + v.text(say("Send")), "cast_send_" + encode_short_uuid(b.id))});
+            {callback_button("📣 " + tr.text(say("Send")), "cast_send_" + encode_short_uuid(broadcast.id))});
     ask.rows.push_back(
-        {callback_button((b.is_offer ? "☑️ " : "⬜ ") + v.text(say("This is a marketing message")),
-            "cast_offer_" + encode_short_uuid(b.id))});
-    append_without_account(ask, ctx, v, found.without_account, b.courses);
-    ask.rows.push_back(
-        {callback_button("✏️ " + v.text(say("Rewrite message")), "cast_edit_" + encode_short_uuid(b.id)),
-            callback_button(v.text(say("Cancel")), "staff_never")});
-    response out(to_telegram_message(ctx, b, found.example));
+        {callback_button((broadcast.is_offer ? "☑️ " : "⬜ ") + tr.text(say("This is a marketing message")),
+            "cast_offer_" + encode_short_uuid(broadcast.id))});
+    append_without_account(ask, ctx, tr, found.without_account, broadcast.courses);
+    ask.rows.push_back({callback_button("✏️ " + tr.text(say("Rewrite message")),
+                            "cast_edit_" + encode_short_uuid(broadcast.id)),
+        callback_button(tr.text(say("Cancel")), "staff_never")});
+    response out(to_telegram_message(ctx, broadcast, found.example));
     out.replies.push_back({std::move(ask)});
-    out.writes.push_back([b](db::transaction& tx) { save_broadcast_draft(tx, b); });
+    out.writes.push_back([broadcast](db::transaction& tx) { save_broadcast_draft(tx, broadcast); });
     clear_prompt(out, update);
     co_return out;
 }
@@ -162,13 +165,13 @@ async::task<response> use_default_message(
 async::task<response> toggle_marketing_flag(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto b = co_await load_selected_broadcast(ctx, update, pressed);
-    if (!is_own_draft(update, b))
+    auto broadcast = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!is_own_draft(update, broadcast))
         co_return permission_denied_reply(update);
-    if (b->state != broadcast_state::draft)
-        co_return response::edit_or_send(update, progress_message(update.tr, *b));
-    b->is_offer = !b->is_offer;
-    auto out = co_await save_and_preview_draft(ctx, update, *b);
+    if (broadcast->state != broadcast_state::draft)
+        co_return response::edit_or_send(update, progress_message(update.tr, *broadcast));
+    broadcast->is_offer = !broadcast->is_offer;
+    auto out = co_await save_and_preview_draft(ctx, update, *broadcast);
     out.replies.erase(out.replies.begin());
     out.replies.front().edits = update.update.message_id;
     co_return out;
@@ -178,26 +181,26 @@ async::task<response> toggle_marketing_flag(
 async::task<response> prompt_for_rewrite(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto b = co_await load_selected_broadcast(ctx, update, pressed);
-    if (!is_own_draft(update, b))
+    const auto broadcast = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!is_own_draft(update, broadcast))
         co_return permission_denied_reply(update);
-    co_return text_prompt(update, b->courses.front(), b->to);
+    co_return text_prompt(update, broadcast->courses.front(), broadcast->to);
 }
 
 // "cast_send_<broadcast>". A second press finds the broadcast in progress and shows its progress.
 async::task<response> confirm_and_send(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto b = co_await load_selected_broadcast(ctx, update, pressed);
-    if (!is_own_draft(update, b))
+    auto broadcast = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!is_own_draft(update, broadcast))
         co_return permission_denied_reply(update);
-    if (b->state != broadcast_state::draft)
-        co_return response::edit_or_send(update, progress_message(update.tr, *b));
-    b->state = broadcast_state::accepted;
-    b->message_id = update.update.message_id;
-    auto out = response::edit_or_send(update, progress_message(update.tr, *b));
-    out.writes.push_back(
-        [b = *b, by = audit_actor(update)](db::transaction& tx) { start_broadcast(tx, by, b); });
+    if (broadcast->state != broadcast_state::draft)
+        co_return response::edit_or_send(update, progress_message(update.tr, *broadcast));
+    broadcast->state = broadcast_state::accepted;
+    broadcast->message_id = update.update.message_id;
+    auto out = response::edit_or_send(update, progress_message(update.tr, *broadcast));
+    out.writes.push_back([broadcast = *broadcast, by = audit_actor(update)](
+                             db::transaction& tx) { start_broadcast(tx, by, broadcast); });
     co_return out;
 }
 
@@ -205,25 +208,26 @@ async::task<response> confirm_and_send(
 async::task<response> stop_sending(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto b = co_await load_selected_broadcast(ctx, update, pressed);
-    if (!b || !can_stop_broadcast(staff_permissions(update), *b)) // allowed in any bot: stopping is urgent
+    auto broadcast = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!broadcast ||
+        !can_stop_broadcast(staff_permissions(update), *broadcast)) // allowed in any bot: stopping is urgent
         co_return permission_denied_reply(update);
-    if (b->is_in_progress())
-        b->state = broadcast_state::stopping;
-    auto out = response::edit_or_send(update, progress_message(update.tr, *b));
-    out.writes.push_back(
-        [b = *b, by = audit_actor(update)](db::transaction& tx) { stop_broadcast(tx, by, b); });
+    if (broadcast->is_in_progress())
+        broadcast->state = broadcast_state::stopping;
+    auto out = response::edit_or_send(update, progress_message(update.tr, *broadcast));
+    out.writes.push_back([broadcast = *broadcast, by = audit_actor(update)](
+                             db::transaction& tx) { stop_broadcast(tx, by, broadcast); });
     co_return out;
 }
 
 async::task<response> show_broadcast(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto b = co_await load_selected_broadcast(ctx, update, pressed);
-    if (!b)
+    const auto broadcast = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!broadcast)
         co_return response::edit_or_send(update, gateway_error_message(update.tr, "not_found"));
-    auto out = progress_message(update.tr, *b);
-    if (b->is_in_progress() && !can_stop_broadcast(staff_permissions(update), *b))
+    auto out = progress_message(update.tr, *broadcast);
+    if (broadcast->is_in_progress() && !can_stop_broadcast(staff_permissions(update), *broadcast))
         out.rows = {{callback_button(update.tr.text(say("Back")), "cast_list")}}; // instead of "stop"
     co_return response::edit_or_send(update, std::move(out));
 }
@@ -236,24 +240,25 @@ async::task<response> show_recent_broadcasts(
         return list_recent_broadcasts(
             tx, rights.viewable_courses(), update.account->user_id, recent_broadcast_count);
     });
-    const auto& v = update.tr;
-    message m;
-    m.html = "<b>" + v.text(say("Recent broadcasts")) + "</b>";
+    const auto& tr = update.tr;
+    message reply;
+    reply.html = "<b>" + tr.text(say("Recent broadcasts")) + "</b>";
     if (all.empty())
-        m.html += "\n" + v.text(say("No messages have been sent to students yet."));
-    for (const auto& b : all) {
-        m.html += "\n\n" + v.format_time(b.send_at.value_or(b.created_at)) + ", " +
-                  escape_truncated(b.author, 80) + "\n" + escape_truncated(b.course_title, 80) + ", " +
-                  escape_truncated(audience_title(v, b), 120) + ": " +
-                  v.text(say("{sent} of {all}"),
-                      {{"sent", v.number(b.sent_count)}, {"all", v.number(b.recipient_count)}}) +
-                  "\n<i>" + escape_truncated(b.text, 100) + "</i>";
-        if (b.is_in_progress())
-            m.rows.push_back(
-                {callback_button("📤 " + truncate_text(b.text, 40), "cast_show_" + encode_short_uuid(b.id))});
+        reply.html += "\n" + tr.text(say("No messages have been sent to students yet."));
+    for (const auto& broadcast : all) {
+        reply.html +=
+            "\n\n" + tr.format_time(broadcast.send_at.value_or(broadcast.created_at)) + ", " +
+            escape_truncated(broadcast.author, 80) + "\n" + escape_truncated(broadcast.course_title, 80) +
+            ", " + escape_truncated(audience_title(tr, broadcast), 120) + ": " +
+            tr.text(say("{sent} of {all}"),
+                {{"sent", tr.number(broadcast.sent_count)}, {"all", tr.number(broadcast.recipient_count)}}) +
+            "\n<i>" + escape_truncated(broadcast.text, 100) + "</i>";
+        if (broadcast.is_in_progress())
+            reply.rows.push_back({callback_button(
+                "📤 " + truncate_text(broadcast.text, 40), "cast_show_" + encode_short_uuid(broadcast.id))});
     }
-    m.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin))});
-    co_return response::edit_or_send(update, std::move(m));
+    reply.rows.push_back({callback_button(tr.text(say("Back")), std::string(back_to_admin))});
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 // Keyed by the word after "cast_".
@@ -294,18 +299,18 @@ async::task<response> handle_broadcast_text(bot_context& ctx, const update_conte
     const auto known = nlohmann::json::parse(update.prompt->data);
     const auto course_id = known.at("course").get<std::int64_t>();
     const auto to = parse_audience(known.at("to").get<std::string>()).value_or(audience{});
-    const auto& v = update.tr;
-    auto no = gateway_error_message(v, "forbidden");
+    const auto& tr = update.tr;
+    auto no = gateway_error_message(tr, "forbidden");
     std::optional<message_content> content;
     try {
         if (can_message_students(update, course_id))
             content = validate_content({"", update.update.text});
     }
     catch (const site::request_error& wrong) {
-        no.html = v.text(wrong.user_message().text);
-        no.rows = {{callback_button("✏️ " + v.text(say("Rewrite message")),
+        no.html = tr.text(wrong.user_message().text);
+        no.rows = {{callback_button("✏️ " + tr.text(say("Rewrite message")),
                         "cast_to_" + std::to_string(course_id) + "_" + to_string(to)),
-            callback_button(v.text(say("Cancel")), "staff_never")}};
+            callback_button(tr.text(say("Cancel")), "staff_never")}};
     }
     if (content)
         co_return co_await save_and_preview_draft(ctx, update, new_draft(update, course_id, to, *content));

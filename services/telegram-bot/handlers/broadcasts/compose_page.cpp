@@ -40,18 +40,19 @@ broadcast_target parse_target(const compose_form& submitted)
 }
 
 // Throws site::request_error as validate_content does.
-void validate_and_set_content(broadcast& b, const compose_form& submitted)
+void validate_and_set_content(broadcast& broadcast, const compose_form& submitted)
 {
     const auto content = validate_content({submitted.subject, submitted.text});
-    b.subject = content.subject;
-    b.text = content.text;
-    b.is_offer = submitted.is_offer == "on";
+    broadcast.subject = content.subject;
+    broadcast.text = content.text;
+    broadcast.is_offer = submitted.is_offer == "on";
 }
 
 // The form carries the digest of the message that its preview shows.
-std::string content_digest(const broadcast& b)
+std::string content_digest(const broadcast& broadcast)
 {
-    return base::to_hex(base::sha256(b.subject + "\n" + b.text + (b.is_offer ? "\n1" : "\n0")));
+    return base::to_hex(
+        base::sha256(broadcast.subject + "\n" + broadcast.text + (broadcast.is_offer ? "\n1" : "\n0")));
 }
 
 nlohmann::json audience_chips(
@@ -71,14 +72,15 @@ nlohmann::json audience_chips(
 }
 
 nlohmann::json preview_json(
-    const bot_context& ctx, const texts::localizer& localizer, const broadcast& b, recipient example)
+    const bot_context& ctx, const texts::localizer& localizer, const broadcast& broadcast, recipient example)
 {
     example.locale = localizer.language();
-    const auto personalized = personalize_broadcast(ctx, b, example);
+    const auto personalized = personalize_broadcast(ctx, broadcast, example);
     return {{"heading", personalized.heading}, {"body", personalized.body.html},
-        {"button", personalized.button}, {"answer", personalized.reply_hint}, {"digest", content_digest(b)},
-        {"is_ready", translate_default_text(ctx.texts, {"", b.text}, "en") !=
-                         translate_default_text(ctx.texts, {"", b.text}, "ru")}};
+        {"button", personalized.button}, {"answer", personalized.reply_hint},
+        {"digest", content_digest(broadcast)},
+        {"is_ready", translate_default_text(ctx.texts, {"", broadcast.text}, "en") !=
+                         translate_default_text(ctx.texts, {"", broadcast.text}, "ru")}};
 }
 
 // What the form's page shows beside the typed values.
@@ -92,68 +94,70 @@ struct form_state
 nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, const site::visitor& who,
     compose_form submitted, form_state state)
 {
-    const site::page_translator v(ctx.pages, who);
-    auto [b, reader] = resolve_broadcast_target(tx, who, parse_target(submitted));
-    if (b.courses.empty())
+    const site::page_translator tr(ctx.pages, who);
+    auto [broadcast, reader] = resolve_broadcast_target(tx, who, parse_target(submitted));
+    if (broadcast.courses.empty())
         return {{"no_course", true}};
-    const auto occasion = reader ? validate_audience(reader->need, "student").who : b.to.who;
+    const auto occasion = reader ? validate_audience(reader->need, "student").who : broadcast.to.who;
     if (state.is_new) {
-        auto ready = default_message(ctx.bot_ctx.texts, occasion, v.language());
+        auto ready = default_message(ctx.bot_ctx.texts, occasion, tr.language());
         submitted.subject = std::move(ready.subject);
         submitted.text = std::move(ready.text);
     }
     auto data = site::json_of(submitted);
     try {
         if (!state.is_new || is_automation_trigger(occasion))
-            validate_and_set_content(b, submitted);
+            validate_and_set_content(broadcast, submitted);
     }
     catch (const site::request_error& no) {
-        data["wrong"][no.field()] = site::form_error_text(ctx.pages, v.language(), no);
+        data["wrong"][no.field()] = site::form_error_text(ctx.pages, tr.language(), no);
     }
-    const auto found = preview_broadcast(tx, b, available_transports(ctx.bot_ctx));
-    if (!b.text.empty())
-        data["preview"] = preview_json(ctx.bot_ctx, v, b, found.example);
-    if (const auto n = found.reach.reachable(); !b.text.empty() && n > 0)
+    const auto found = preview_broadcast(tx, broadcast, available_transports(ctx.bot_ctx));
+    if (!broadcast.text.empty())
+        data["preview"] = preview_json(ctx.bot_ctx, tr, broadcast, found.example);
+    if (const auto reachable = found.reach.reachable(); !broadcast.text.empty() && reachable > 0)
         data["send"] =
-            b.to.who == audience::kind::filtered
-                ? v.plural(texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), n)
-                : v.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), n);
+            broadcast.to.who == audience::kind::filtered
+                ? tr.plural(
+                      texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), reachable)
+                : tr.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), reachable);
     const bool has_schedule =
-        !b.text.empty() || !submitted.time_zone.empty(); // a rejected form keeps its time
+        !broadcast.text.empty() || !submitted.time_zone.empty(); // a rejected form keeps its time
     data["has_schedule"] = has_schedule;
     if (submitted.time_zone.empty())
         submitted.time_zone = who.time_zone;
     if (has_schedule)
-        data.update(site::time_choices(v, submitted.time()));
+        data.update(site::time_choices(tr, submitted.time()));
     if (!state.time_error.empty())
         data["wrong"]["send_at"] = state.time_error;
     data["is_scheduling"] = !submitted.send_at.empty() || !state.time_error.empty();
     data["has_changed"] = state.has_changed;
-    data["reach"] = format_recipient_counts(v, b.to, found.reach);
-    data["without_account"] = without_account_json(v, found.without_account, b.courses);
+    data["reach"] = format_recipient_counts(tr, broadcast.to, found.reach);
+    data["without_account"] = without_account_json(tr, found.without_account, broadcast.courses);
     data["lacks_mail"] = !ctx.bot_ctx.has_mail;
     data["has_unreachable"] = found.reach.unreachable > 0 && ctx.bot_ctx.has_mail;
     data["has_limited"] = found.reach.limited > 0;
     data["daily_limit"] = daily_cold_message_limit;
     if (found.reach.notified_before > 0)
         data["notified_before"] =
-            v.plural(texts::say("{n} of them has already received a message about this."),
+            tr.plural(texts::say("{n} of them has already received a message about this."),
                 texts::say("{n} of them have already received a message about this."),
                 found.reach.notified_before);
     data["reply_to"] = found.example.reply_to;
-    data["course_title"] = b.course_title;
+    data["course_title"] = broadcast.course_title;
     data["once"] = base::to_string(base::new_uuid());
     if (reader) {
         data["reader"] = {
-            {"path", "/admin/students/" + base::to_string(*b.student)}, {"person", reader->name}};
+            {"path", "/admin/students/" + base::to_string(*broadcast.student)}, {"person", reader->name}};
         return data;
     }
-    data["chips"] = audience_chips(v, submitted, b.to);
+    data["chips"] = audience_chips(tr, submitted, broadcast.to);
     data["has_chips"] = !data["chips"].empty();
-    data["audience_title"] = audience_title(v, b);
+    data["audience_title"] = audience_title(tr, broadcast);
     data["list_path"] =
-        "/admin/students?" + site::to_query_string({site::parse_audience_terms(to_string(b.to), "audience"),
-                                 parse_target(submitted).course_id});
+        "/admin/students?" +
+        site::to_query_string({site::parse_audience_terms(to_string(broadcast.to), "audience"),
+            parse_target(submitted).course_id});
     if (const auto all = site::course_titles(tx, rights_of(who).editable_courses()); all.size() > 1)
         for (const auto& c : all)
             data["choice"]["courses"].push_back({{"id", c.course_id}, {"option", c.title},
@@ -186,32 +190,33 @@ async::task<http::response> compose_page(
 async::task<http::response> handle_compose_form(
     const site_context& ctx, http::request& request, const site::visitor& who)
 {
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto submitted = site::read_fields<compose_form>(f, {"is_offer", "send_at", "time_zone", "repeat"});
-    const auto id = site::validate_uuid(f.text("once"), "once");
-    const auto sent = f.text_if_sent("send"); // each button has the digest as its value
-    const auto scheduled = f.text_if_sent("schedule");
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    const auto submitted =
+        site::read_fields<compose_form>(form, {"is_offer", "send_at", "time_zone", "repeat"});
+    const auto id = site::validate_uuid(form.text("once"), "once");
+    const auto sent = form.text_if_sent("send"); // each button has the digest as its value
+    const auto scheduled = form.text_if_sent("schedule");
     const auto previewed = scheduled ? scheduled : sent;
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     form_state state;
     if (!previewed)
         co_return co_await render_compose_form(ctx, who, submitted, state);
     const auto by = who.as_actor(request);
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
-            auto b = resolve_broadcast_target(tx, who, parse_target(submitted)).draft;
-            validate_and_set_content(b, submitted);
-            b.id = id;
-            state.has_changed = content_digest(b) != *previewed;
-            if (state.has_changed || b.courses.empty() || find_broadcast(tx, id))
+            auto broadcast = resolve_broadcast_target(tx, who, parse_target(submitted)).draft;
+            validate_and_set_content(broadcast, submitted);
+            broadcast.id = id;
+            state.has_changed = content_digest(broadcast) != *previewed;
+            if (state.has_changed || broadcast.courses.empty() || find_broadcast(tx, id))
                 return;
             if (scheduled)
-                b.send_at =
+                broadcast.send_at =
                     validate_send_time(site::validate_time_input(submitted.time(), "send_at"), "send_at");
             else if (!submitted.send_at.empty())
                 throw site::validation_error(
                     "send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
-            send_broadcast(tx, ctx.bot_ctx, by, std::move(b));
+            send_broadcast(tx, ctx.bot_ctx, by, std::move(broadcast));
         }));
     if (error.field == "send_at")
         state.time_error = error.sentence;

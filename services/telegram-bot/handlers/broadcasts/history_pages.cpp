@@ -14,17 +14,20 @@ namespace {
 
 constexpr int history_rows = 50;
 
-nlohmann::json history_row(const texts::localizer& localizer, const broadcast& b)
+nlohmann::json history_row(const texts::localizer& localizer, const broadcast& broadcast)
 {
-    return {{"path", "/admin/messages/" + base::to_string(b.id)},
-        {"subject", !b.subject.empty() ? b.subject
-                    : !b.text.empty()
-                        ? truncate_text(render_broadcast_text(b.text, {"", "…", b.course_title}).plain, 60)
-                        : localizer.text(texts::say("Message"))},
-        {"when", localizer.format_time(b.send_at.value_or(b.created_at))}, {"course_title", b.course_title},
-        {"audience", audience_title(localizer, b)},
-        {"writer", b.is_automatic ? localizer.text(texts::say("sent automatically")) : b.author},
-        {"result", format_delivery_summary(localizer, b)}};
+    return {{"path", "/admin/messages/" + base::to_string(broadcast.id)},
+        {"subject",
+            !broadcast.subject.empty() ? broadcast.subject
+            : !broadcast.text.empty()
+                ? truncate_text(
+                      render_broadcast_text(broadcast.text, {"", "…", broadcast.course_title}).plain, 60)
+                : localizer.text(texts::say("Message"))},
+        {"when", localizer.format_time(broadcast.send_at.value_or(broadcast.created_at))},
+        {"course_title", broadcast.course_title}, {"audience", audience_title(localizer, broadcast)},
+        {"writer",
+            broadcast.is_automatic ? localizer.text(texts::say("sent automatically")) : broadcast.author},
+        {"result", format_delivery_summary(localizer, broadcast)}};
 }
 
 async::task<http::response> broadcast_list_page(
@@ -37,12 +40,12 @@ async::task<http::response> broadcast_list_page(
         return list_recent_broadcasts(
             tx, rights_of(who).viewable_courses(), who.user_id, history_rows + 1, skipped);
     });
-    const site::page_translator v(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"none", all.empty()}, {"may_write", rights_of(who).can_edit_any()}};
     if (site::drop_extra_row(all, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
     for (const auto& b : all)
-        data["messages"].push_back(history_row(v, b));
+        data["messages"].push_back(history_row(tr, b));
     co_return ctx.render("broadcasts", data, who);
 }
 
@@ -53,28 +56,29 @@ async::task<http::response> broadcast_details_page(
     site::query_reader query(request);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    broadcast b;
+    broadcast broadcast;
     std::optional<site::contact_links> links;
     auto readers = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        b = load_visible_broadcast(tx, who, id);
+        broadcast = load_visible_broadcast(tx, who, id);
         auto found = list_recipient_outcomes(tx, id, skipped, history_rows + 1);
         links.emplace(tx, who, found, &recipient_outcome::user_id);
         return found;
     });
-    auto data = history_row(site::page_translator(ctx.pages, who), b);
-    data["text"] = site::render_message(site::parse_message(b.text)).html;
-    data["is_in_progress"] = b.is_in_progress();
-    data["may_stop"] =
-        b.is_in_progress() && b.state != broadcast_state::stopping && can_stop_broadcast(rights_of(who), b);
-    data["may_cancel"] = b.state == broadcast_state::scheduled && can_stop_broadcast(rights_of(who), b);
-    data["lacks_mail"] =
-        !ctx.bot_ctx.has_mail && (b.state == broadcast_state::scheduled || b.opted_out_count > 0);
+    auto data = history_row(site::page_translator(ctx.pages, who), broadcast);
+    data["text"] = site::render_message(site::parse_message(broadcast.text)).html;
+    data["is_in_progress"] = broadcast.is_in_progress();
+    data["may_stop"] = broadcast.is_in_progress() && broadcast.state != broadcast_state::stopping &&
+                       can_stop_broadcast(rights_of(who), broadcast);
+    data["may_cancel"] =
+        broadcast.state == broadcast_state::scheduled && can_stop_broadcast(rights_of(who), broadcast);
+    data["lacks_mail"] = !ctx.bot_ctx.has_mail &&
+                         (broadcast.state == broadcast_state::scheduled || broadcast.opted_out_count > 0);
     if (site::drop_extra_row(readers, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
-    for (const auto& r : readers) {
-        nlohmann::json row{{base::api_name_of(r.outcome), true}};
+    for (const auto& reader : readers) {
+        nlohmann::json row{{base::api_name_of(reader.outcome), true}};
         // Of somebody who is no contact, staff know only the address that they typed.
-        links->add_to(row, r.user_id, links->path(r.user_id).empty() ? r.email : "");
+        links->add_to(row, reader.user_id, links->path(reader.user_id).empty() ? reader.email : "");
         data["readers"].push_back(std::move(row));
     }
     co_return ctx.render("broadcast", data, who);

@@ -20,13 +20,13 @@ void append_nonzero_count(
         to += (to.empty() ? "" : ", ") + localizer.text(msgid, {{"count", localizer.number(count)}});
 }
 
-std::string format_counts(const texts::localizer& localizer, const recipient_counts& n)
+std::string format_counts(const texts::localizer& localizer, const recipient_counts& counts)
 {
     std::string out;
-    append_nonzero_count(out, localizer, say("{count} via Telegram"), n.by_telegram);
-    append_nonzero_count(out, localizer, say("{count} by email"), n.by_email);
-    append_nonzero_count(out, localizer, say("{count} unreachable"), n.unreachable);
-    append_nonzero_count(out, localizer, say("{count} over the daily limit"), n.limited);
+    append_nonzero_count(out, localizer, say("{count} via Telegram"), counts.by_telegram);
+    append_nonzero_count(out, localizer, say("{count} by email"), counts.by_email);
+    append_nonzero_count(out, localizer, say("{count} unreachable"), counts.unreachable);
+    append_nonzero_count(out, localizer, say("{count} over the daily limit"), counts.limited);
     return out;
 }
 
@@ -67,66 +67,68 @@ progress_label progress_label_of(broadcast_state state)
 
 } // namespace
 
-personalized_message personalize_broadcast(const bot_context& ctx, const broadcast& b, const recipient& r)
+personalized_message personalize_broadcast(
+    const bot_context& ctx, const broadcast& broadcast, const recipient& recipient)
 {
-    const auto content = translate_default_text(ctx.texts, {b.subject, b.text}, r.locale);
+    const auto content =
+        translate_default_text(ctx.texts, {broadcast.subject, broadcast.text}, recipient.locale);
     personalized_message out;
-    const placeholder_values values{
-        r.first_name, r.lesson_id ? r.lesson_title : r.course_title, r.course_title};
-    out.heading = r.course_title + (content.subject.empty() ? "" : ": ") +
+    const placeholder_values values{recipient.first_name,
+        recipient.lesson_id ? recipient.lesson_title : recipient.course_title, recipient.course_title};
+    out.heading = recipient.course_title + (content.subject.empty() ? "" : ": ") +
                   render_broadcast_subject(content.subject, values);
     out.body = render_broadcast_text(content.text, values);
-    if (r.lesson_id && !ctx.site.empty()) {
-        out.button = ctx.texts.text(r.locale, say("Go to lesson"));
-        out.lesson_path =
-            "/lessons/" + std::to_string(*r.lesson_id) + "?course=" + std::to_string(r.course_id);
+    if (recipient.lesson_id && !ctx.site.empty()) {
+        out.button = ctx.texts.text(recipient.locale, say("Go to lesson"));
+        out.lesson_path = "/lessons/" + std::to_string(*recipient.lesson_id) +
+                          "?course=" + std::to_string(recipient.course_id);
     }
     courses::course written_in;
-    written_in.contact = r.contact;
+    written_in.contact = recipient.contact;
     if (const auto to = courses::contact_of(written_in); !to.label.empty())
-        out.reply_hint = ctx.texts.text(r.locale, say("Reply to: {contact}"),
+        out.reply_hint = ctx.texts.text(recipient.locale, say("Reply to: {contact}"),
             {{"contact", to.link.starts_with("mailto:") ? to.label : to.link}});
     return out;
 }
 
-message to_telegram_message(const bot_context& ctx, const broadcast& b, const recipient& r)
+message to_telegram_message(const bot_context& ctx, const broadcast& broadcast, const recipient& recipient)
 {
-    const auto personalized = personalize_broadcast(ctx, b, r);
+    const auto personalized = personalize_broadcast(ctx, broadcast, recipient);
     message out;
     out.html = "<b>" + escape_html(personalized.heading) + "</b>\n\n" + personalized.body.html;
     if (!personalized.reply_hint.empty())
         out.html += "\n\n" + escape_keeping_links(personalized.reply_hint);
     if (!personalized.button.empty())
         out.rows.push_back({mini_app_button(ctx, personalized.lesson_path, personalized.button)});
-    if (r.token && !ctx.site.empty())
-        out.rows.push_back({{ctx.texts.text(r.locale, say("Unsubscribe from these messages")),
-            button::kind::link, block_sender_url(ctx, *r.token)}});
+    if (recipient.token && !ctx.site.empty())
+        out.rows.push_back({{ctx.texts.text(recipient.locale, say("Unsubscribe from these messages")),
+            button::kind::link, block_sender_url(ctx, *recipient.token)}});
     return out;
 }
 
-message_content to_email(const bot_context& ctx, const broadcast& b, const recipient& r)
+message_content to_email(const bot_context& ctx, const broadcast& broadcast, const recipient& recipient)
 {
-    const auto personalized = personalize_broadcast(ctx, b, r);
+    const auto personalized = personalize_broadcast(ctx, broadcast, recipient);
     message_content out{personalized.heading, personalized.body.plain + "\n"};
     if (!personalized.button.empty())
         out.text += "\n" + personalized.button + ":\n" + ctx.site + personalized.lesson_path + "\n";
     if (!personalized.reply_hint.empty())
         out.text += "\n" + personalized.reply_hint + "\n";
-    if (r.token && !ctx.site.empty())
-        out.text += "\n-- \n" + ctx.texts.text(r.locale, say("Unsubscribe from these messages")) + ":\n" +
-                    block_sender_url(ctx, *r.token) + "\n";
+    if (recipient.token && !ctx.site.empty())
+        out.text += "\n-- \n" + ctx.texts.text(recipient.locale, say("Unsubscribe from these messages")) +
+                    ":\n" + block_sender_url(ctx, *recipient.token) + "\n";
     return out;
 }
 
 std::string format_recipient_counts(
-    const texts::localizer& localizer, const audience& to, const recipient_counts& n)
+    const texts::localizer& localizer, const audience& to, const recipient_counts& counts)
 {
-    if (n.total() == 0)
+    if (counts.total() == 0)
         return localizer.text(say("There are no recipients right now."));
     const auto total = to.who == audience::kind::filtered
-                           ? localizer.plural(say("{n} recipient"), say("{n} recipients"), n.total())
-                           : localizer.plural(say("{n} student"), say("{n} students"), n.total());
-    return total + ": " + format_counts(localizer, n);
+                           ? localizer.plural(say("{n} recipient"), say("{n} recipients"), counts.total())
+                           : localizer.plural(say("{n} student"), say("{n} students"), counts.total());
+    return total + ": " + format_counts(localizer, counts);
 }
 
 nlohmann::json without_account_json(
@@ -148,44 +150,47 @@ void append_without_account(message& to, const bot_context& ctx, const texts::lo
             {url_button(tr.text(say("Invite students")), ctx.site + without_account_path(courses))});
 }
 
-recipient_counts delivery_counts(const broadcast& b)
+recipient_counts delivery_counts(const broadcast& broadcast)
 {
-    return {b.sent_count - b.sent_by_email_count, b.sent_by_email_count,
-        b.bot_blocked_count + b.opted_out_count, b.over_daily_limit_count};
+    return {broadcast.sent_count - broadcast.sent_by_email_count, broadcast.sent_by_email_count,
+        broadcast.bot_blocked_count + broadcast.opted_out_count, broadcast.over_daily_limit_count};
 }
 
-std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& b)
+std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& broadcast)
 {
-    if (b.state == broadcast_state::scheduled)
+    if (broadcast.state == broadcast_state::scheduled)
         return localizer.text(say("Scheduled for {time}. Recipients are chosen at that time."),
-            {{"time", localizer.format_event_time(*b.send_at)}});
-    if (b.has_lost_permissions && b.recipient_count == 0)
+            {{"time", localizer.format_event_time(*broadcast.send_at)}});
+    if (broadcast.has_lost_permissions && broadcast.recipient_count == 0)
         return localizer.text(say("Not sent: its author no longer has permission to message these people."));
-    if (b.state == broadcast_state::stopped && b.send_at && b.recipient_count == 0)
+    if (broadcast.state == broadcast_state::stopped && broadcast.send_at && broadcast.recipient_count == 0)
         return localizer.text(say("Cancelled before sending."));
-    if (b.state == broadcast_state::accepted)
+    if (broadcast.state == broadcast_state::accepted)
         return localizer.text(say("Your broadcast is being sent. You can track its progress here."));
-    auto counts = format_counts(localizer, delivery_counts(b));
-    append_nonzero_count(counts, localizer, say("{count} failed or unconfirmed"), b.failed_count);
-    if (b.state == broadcast_state::sending)
-        append_nonzero_count(
-            counts, localizer, say("{count} pending"), b.recipient_count - b.processed_count());
-    return localizer.text(progress_label_of(b.state).text) + (counts.empty() ? "" : ": ") + counts + "." +
-           (b.has_lost_permissions
+    auto counts = format_counts(localizer, delivery_counts(broadcast));
+    append_nonzero_count(counts, localizer, say("{count} failed or unconfirmed"), broadcast.failed_count);
+    if (broadcast.state == broadcast_state::sending)
+        append_nonzero_count(counts, localizer, say("{count} pending"),
+            broadcast.recipient_count - broadcast.processed_count());
+    return localizer.text(progress_label_of(broadcast.state).text) + (counts.empty() ? "" : ": ") + counts +
+           "." +
+           (broadcast.has_lost_permissions
                    ? " " + localizer.text(say("Its author no longer has permission to message these people."))
                    : "");
 }
 
-message progress_message(const texts::localizer& localizer, const broadcast& b)
+message progress_message(const texts::localizer& localizer, const broadcast& broadcast)
 {
-    const bool goes_on = b.state == broadcast_state::accepted || b.state == broadcast_state::sending;
+    const bool goes_on =
+        broadcast.state == broadcast_state::accepted || broadcast.state == broadcast_state::sending;
     message out;
-    out.html = progress_label_of(b.state).icon + format_delivery_summary(localizer, b) + "\n" +
-               escape_truncated(b.course_title, 80) + ": " + escape_truncated(b.text, 100);
+    out.html = progress_label_of(broadcast.state).icon + format_delivery_summary(localizer, broadcast) +
+               "\n" + escape_truncated(broadcast.course_title, 80) + ": " +
+               escape_truncated(broadcast.text, 100);
     if (goes_on)
-        out.rows.push_back(
-            {callback_button("🛑 " + localizer.text(say("Stop")), "cast_stop_" + encode_short_uuid(b.id))});
-    else if (!b.is_in_progress())
+        out.rows.push_back({callback_button(
+            "🛑 " + localizer.text(say("Stop")), "cast_stop_" + encode_short_uuid(broadcast.id))});
+    else if (!broadcast.is_in_progress())
         out.rows.push_back({callback_button(localizer.text(say("Back")), std::string(back_to_admin))});
     return out;
 }

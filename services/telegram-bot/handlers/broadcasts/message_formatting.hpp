@@ -20,15 +20,16 @@ struct personalized_message
     std::string lesson_path; // "/lessons/501?course=5"
     std::string reply_hint;  // a line that says where to reply; may be empty
 };
-personalized_message personalize_broadcast(const bot_context& ctx, const broadcast& b, const recipient& r);
+personalized_message personalize_broadcast(
+    const bot_context& ctx, const broadcast& broadcast, const recipient& recipient);
 
 // The same message for Telegram, and as the subject and the text of an email.
-message to_telegram_message(const bot_context& ctx, const broadcast& b, const recipient& r);
-message_content to_email(const bot_context& ctx, const broadcast& b, const recipient& r);
+message to_telegram_message(const bot_context& ctx, const broadcast& broadcast, const recipient& recipient);
+message_content to_email(const bot_context& ctx, const broadcast& broadcast, const recipient& recipient);
 
 // "22 students: 9 via Telegram, 12 by email, 1 unreachable"
 std::string format_recipient_counts(
-    const texts::localizer& localizer, const audience& to, const recipient_counts& n);
+    const texts::localizer& localizer, const audience& to, const recipient_counts& counts);
 // Say that `people` students of these courses have no account, and lead to the invitation in Contacts. The JSON is the data
 // of the partial `without_account`, and is null for nobody.
 nlohmann::json without_account_json(
@@ -36,9 +37,9 @@ nlohmann::json without_account_json(
 void append_without_account(message& to, const bot_context& ctx, const texts::localizer& tr, int people,
     const std::vector<std::int64_t>& courses);
 // The outcomes of a broadcast so far, as counts and as text in the same format.
-recipient_counts delivery_counts(const broadcast& b);
-std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& b);
+recipient_counts delivery_counts(const broadcast& broadcast);
+std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& broadcast);
 // The broadcast's progress, with the buttons that apply.
-message progress_message(const texts::localizer& localizer, const broadcast& b);
+message progress_message(const texts::localizer& localizer, const broadcast& broadcast);
 
 } // namespace coursegate::telegram_bot

@@ -30,15 +30,16 @@ std::string_view channel_change_text(channel_change_kind change)
         "both, then add me again.");
 }
 
-message channel_status_message(
-    const bot_context& ctx, const texts::localizer& localizer, const update& u, const channel_change& news)
+message channel_status_message(const bot_context& ctx, const texts::localizer& localizer,
+    const update& update, const channel_change& news)
 {
-    const texts::values names{{"channel", truncate_text(u.chat.title, max_title_length)},
+    const texts::values names{{"channel", truncate_text(update.chat.title, max_title_length)},
         {"course", truncate_text(news.course_title, max_title_length)}};
     message out{translate_html(localizer, channel_change_text(news.what), names)};
     if (news.what == channel_change_kind::other_bot)
         return out;
-    if (!u.member.can_post || (u.chat.username.empty() && !(u.member.can_invite && u.member.can_restrict)))
+    if (!update.member.can_post ||
+        (update.chat.username.empty() && !(update.member.can_invite && update.member.can_restrict)))
         out.html +=
             "\n\n" +
             translate_html(localizer,
@@ -50,22 +51,22 @@ message channel_status_message(
     return out;
 }
 
-void save_bot_status(db::transaction& tx, const bot_context& ctx, const bot& app, const update& u)
+void save_bot_status(db::transaction& tx, const bot_context& ctx, const bot& app, const update& update)
 {
     std::vector<std::string> names;
     for (const auto& one : ctx.bots)
         names.push_back(one.name);
-    const auto news = record_bot_membership(tx, app, names, u);
+    const auto news = record_bot_membership(tx, app, names, update);
     if (!news)
         return;
-    const auto reach = bots_reaching_user(tx, names, u.from.id);
-    new_message m;
-    m.bot = reach.empty() || std::ranges::count(reach, app.name) > 0 ? app.name : reach.front();
-    m.chat_id = u.from.id;
-    m.key = "channel/" + app.name + "/" + std::to_string(u.id);
-    m.content = channel_status_message(
-        ctx, texts::localizer(ctx.texts, load_subscriber(tx, news->user_id).locale), u, *news);
-    telegram_bot::enqueue_messages(tx, {m});
+    const auto reach = bots_reaching_user(tx, names, update.from.id);
+    new_message outgoing;
+    outgoing.bot = reach.empty() || std::ranges::count(reach, app.name) > 0 ? app.name : reach.front();
+    outgoing.chat_id = update.from.id;
+    outgoing.key = "channel/" + app.name + "/" + std::to_string(update.id);
+    outgoing.content = channel_status_message(
+        ctx, texts::localizer(ctx.texts, load_subscriber(tx, news->user_id).locale), update, *news);
+    telegram_bot::enqueue_messages(tx, {outgoing});
 }
 
 } // namespace
@@ -82,15 +83,16 @@ async::task<response> handle_bot_status_update(bot_context& ctx, const update_co
     co_return out;
 }
 
-async::task<bool> refresh_channel_status(const bot_context& ctx, telegram_client& telegram, channel_check c)
+async::task<bool> refresh_channel_status(
+    const bot_context& ctx, telegram_client& telegram, channel_check check)
 {
-    const bool has_bot = std::ranges::count(ctx.bots, c.bot, &bot::name) > 0;
+    const bool has_bot = std::ranges::count(ctx.bots, check.bot, &bot::name) > 0;
     if (!has_bot) // another instance may have its token
         co_return false;
-    nlohmann::json asked{{"chat_id", c.chat_id}};
-    const auto chat = co_await telegram.call(c.bot, "getChat", asked.dump());
-    asked["user_id"] = telegram.bot_id(c.bot);
-    const auto member = co_await telegram.call(c.bot, "getChatMember", asked.dump());
+    nlohmann::json asked{{"chat_id", check.chat_id}};
+    const auto chat = co_await telegram.call(check.bot, "getChat", asked.dump());
+    asked["user_id"] = telegram.bot_id(check.bot);
+    const auto member = co_await telegram.call(check.bot, "getChatMember", asked.dump());
     if (!chat || !member)
         co_return false;
     const bool is_out = chat->status == 403 || chat->description.ends_with("chat not found");
@@ -98,9 +100,9 @@ async::task<bool> refresh_channel_status(const bot_context& ctx, telegram_client
         co_return false;
     const auto found = is_out ? update{} : parse_chat_status(chat->body, member->body);
     co_await ctx.db.transact([&](db::transaction& tx) {
-        finish_channel_check(tx, c, found.member);
+        finish_channel_check(tx, check, found.member);
         if (!is_out)
-            update_channel_info(tx, c.chat_id, found.chat);
+            update_channel_info(tx, check.chat_id, found.chat);
     });
     co_return true;
 }

@@ -13,7 +13,8 @@ async::task<response> handle_bot_status_update(bot_context& ctx, const update_co
 
 // Asks Telegram about a claimed channel, and stores the response. Returns false if Telegram gave none. A crash loses
 // only the check, which is repeated an hour later.
-async::task<bool> refresh_channel_status(const bot_context& ctx, telegram_client& telegram, channel_check c);
+async::task<bool> refresh_channel_status(
+    const bot_context& ctx, telegram_client& telegram, channel_check check);
 
 // Checks the channels that are due. No update reports that a chat has become public, and Telegram drops updates that
 // nobody has fetched for a day.

@@ -28,9 +28,9 @@ std::string channel_path(const base::uuid& id)
     return "/admin/channels/" + base::to_string(id);
 }
 
-bot bot_of_channel(const channel_context& ctx, const channel_view& c)
+bot bot_of_channel(const channel_context& ctx, const channel_view& channel)
 {
-    const auto found = std::ranges::find(ctx.bot_ctx.bots, c.bot, &bot::name);
+    const auto found = std::ranges::find(ctx.bot_ctx.bots, channel.bot, &bot::name);
     return found == ctx.bot_ctx.bots.end() ? bot{} : *found;
 }
 
@@ -43,14 +43,14 @@ std::vector<site::course_title> courses_for_bot(db::transaction& tx, const site:
 }
 
 base::uuid choose_channel_course(db::transaction& tx, const channel_context& ctx, const site::visitor& who,
-    const site::actor& by, const channel_view& c, std::int64_t course_id)
+    const site::actor& by, const channel_view& channel, std::int64_t course_id)
 {
     site::require_can_edit(rights_of(who), course_id, "course_id");
-    const auto all = courses_for_bot(tx, who, bot_of_channel(ctx, c));
+    const auto all = courses_for_bot(tx, who, bot_of_channel(ctx, channel));
     if (std::ranges::count(all, course_id, &site::course_title::course_id) == 0)
         throw site::validation_error(
             "course_id", texts::say("The bot in this channel is not set up for this course."));
-    return connect_channel_to_course(tx, by, c, course_id);
+    return connect_channel_to_course(tx, by, channel, course_id);
 }
 
 std::vector<base::uuid> parse_show_ids(const std::vector<std::string>& texts)
@@ -63,20 +63,20 @@ std::vector<base::uuid> parse_show_ids(const std::vector<std::string>& texts)
 
 // ---- Pages ----
 
-nlohmann::json channel_data(db::transaction& tx, const channel_context& ctx, const channel_view& c)
+nlohmann::json channel_data(db::transaction& tx, const channel_context& ctx, const channel_view& channel)
 {
-    auto out = site::json_of(c);
-    out.update({{"path", channel_path(c.channel_id)},
-        {"is", {{base::name_of(c.kind), true}, {base::name_of(c.bot_status), true}}},
-        {"has_course", c.course_id.has_value()}, {"has_buyers", c.buyers > 0}});
-    for (const auto& name : c.missing_permissions)
-        if (c.bot_status == channel_bot_status::administrator &&
+    auto out = site::json_of(channel);
+    out.update({{"path", channel_path(channel.channel_id)},
+        {"is", {{base::name_of(channel.kind), true}, {base::name_of(channel.bot_status), true}}},
+        {"has_course", channel.course_id.has_value()}, {"has_buyers", channel.buyers > 0}});
+    for (const auto& name : channel.missing_permissions)
+        if (channel.bot_status == channel_bot_status::administrator &&
             (name == "post" ? ctx.bot_ctx.hooks.sends_posts
-                            : !c.username)) // a public channel only takes posts
+                            : !channel.username)) // a public channel only takes posts
             out["lacks"][name] = true;
-    if (c.course_id)
-        out["course_title"] =
-            site::find_course_title(site::course_titles(tx, std::vector{*c.course_id}), *c.course_id);
+    if (channel.course_id)
+        out["course_title"] = site::find_course_title(
+            site::course_titles(tx, std::vector{*channel.course_id}), *channel.course_id);
     return out;
 }
 
@@ -104,10 +104,10 @@ async::task<http::response> channel_list_page(
         out["has_channels"] = !all.empty();
         for (const auto& c : all)
             out["channels"].push_back(channel_data(tx, ctx, c));
-        for (const auto& b : ctx.bot_ctx.bots)
-            if (!b.username.empty() && !courses_for_bot(tx, who, b).empty())
+        for (const auto& app : ctx.bot_ctx.bots)
+            if (!app.username.empty() && !courses_for_bot(tx, who, app).empty())
                 out["bots"].push_back(
-                    {{"bot_name", b.username}, {"is_second", !all.empty() || out.contains("bots")}});
+                    {{"bot_name", app.username}, {"is_second", !all.empty() || out.contains("bots")}});
         out["telegram_links"] = ctx.telegram_links;
         out["has_bots"] = out.contains("bots");
         return out;
@@ -120,22 +120,23 @@ async::task<http::response> render_channel_details(
 {
     const site::page_translator tr(ctx.pages, who);
     const auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        const auto c = load_visible_channel(tx, who, id);
-        const auto b = bot_of_channel(ctx, c);
-        auto out = channel_data(tx, ctx, c);
-        out.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", ctx.telegram_links},
-            {"may_change", !c.course_id || rights_of(who).can_edit(*c.course_id)},
-            {"may_give", !c.username || c.is_included_with_course || !c.show_ids.empty()},
-            {"may_disconnect", c.buyers == 0 || c.bot_status != channel_bot_status::administrator}});
-        if (!c.course_id) {
-            for (const auto& one : courses_for_bot(tx, who, b))
+        const auto channel = load_visible_channel(tx, who, id);
+        const auto app = bot_of_channel(ctx, channel);
+        auto out = channel_data(tx, ctx, channel);
+        out.update({{"error", error}, {"bot_name", app.username}, {"telegram_links", ctx.telegram_links},
+            {"may_change", !channel.course_id || rights_of(who).can_edit(*channel.course_id)},
+            {"may_give", !channel.username || channel.is_included_with_course || !channel.show_ids.empty()},
+            {"may_disconnect",
+                channel.buyers == 0 || channel.bot_status != channel_bot_status::administrator}});
+        if (!channel.course_id) {
+            for (const auto& one : courses_for_bot(tx, who, app))
                 out["courses"].push_back({{"id", std::to_string(one.course_id)}, {"option", one.title}});
             return out;
         }
-        for (const auto& s : shows_for_channel(tx, c))
-            out["shows"].push_back({{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
-                {"when", tr.format_event_time(s.starts_at, {s.time_zone, !s.is_online})},
-                {"is_ticked", s.is_ticked}});
+        for (const auto& show : shows_for_channel(tx, channel))
+            out["shows"].push_back({{"show_id", base::to_string(show.show_id)}, {"show_title", show.title},
+                {"when", tr.format_event_time(show.starts_at, {show.time_zone, !show.is_online})},
+                {"is_ticked", show.is_ticked}});
         out["has_shows"] = out.contains("shows");
         out["is_in_product"] = is_channel_on_sale(tx, id);
         // Until Telegram has counted the members, the bot knows only some of them.
@@ -162,20 +163,20 @@ async::task<http::response> handle_channel_form(
     auto next = channel_path(id);
     const auto error = co_await site::catch_form_error_text(
         ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
-            auto f = site::submitted_form(request, site::form::signed_in_limits);
-            const auto c = lock_editable_channel(tx, who, id);
+            auto form = site::submitted_form(request, site::form::signed_in_limits);
+            const auto channel = lock_editable_channel(tx, who, id);
             const auto action =
-                site::validate_one_of(f.text("intent"), "intent", {"connect", "give", "disconnect"});
+                site::validate_one_of(form.text("intent"), "intent", {"connect", "give", "disconnect"});
             if (action == "connect")
-                next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
+                next = channel_path(choose_channel_course(tx, ctx, who, by, channel, form.id("course_id")));
             else if (action == "give")
-                set_channel_access(tx, by, who, c, f.text_or("is_included_with_course", "") == "on",
-                    parse_show_ids(f.checked_boxes("show-")));
+                set_channel_access(tx, by, who, channel, form.text_or("is_included_with_course", "") == "on",
+                    parse_show_ids(form.checked_boxes("show-")));
             else {
-                disconnect_channel(tx, by, who, c);
+                disconnect_channel(tx, by, who, channel);
                 next = "/admin/channels";
             }
-            f.reject_unread_fields();
+            form.reject_unread_fields();
         }));
     if (!error.empty())
         co_return co_await render_channel_details(ctx, who, id, error);
@@ -238,14 +239,15 @@ async::task<http::response> change_channel_route(
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            auto c = lock_editable_channel(tx, who, id);
+            auto channel = lock_editable_channel(tx, who, id);
             if (course_id)
-                c = load_visible_channel(tx, who, choose_channel_course(tx, ctx, who, by, c, *course_id));
+                channel = load_visible_channel(
+                    tx, who, choose_channel_course(tx, ctx, who, by, channel, *course_id));
             if (is_included_with_course || show_ids)
-                set_channel_access(tx, by, who, c,
-                    is_included_with_course.value_or(c.is_included_with_course),
-                    parse_show_ids(show_ids.value_or(c.show_ids)));
-            return site::json_response(200, site::json_of(load_visible_channel(tx, who, c.channel_id)));
+                set_channel_access(tx, by, who, channel,
+                    is_included_with_course.value_or(channel.is_included_with_course),
+                    parse_show_ids(show_ids.value_or(channel.show_ids)));
+            return site::json_response(200, site::json_of(load_visible_channel(tx, who, channel.channel_id)));
         });
 }
 

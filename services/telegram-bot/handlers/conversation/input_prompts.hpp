@@ -8,8 +8,8 @@
 namespace coursegate::telegram_bot {
 
 // `data` is JSON: what is known so far.
-void await_input(response& r, const update_context& update, std::string step, std::string data = "{}");
+void await_input(response& response, const update_context& update, std::string step, std::string data = "{}");
 // Ends the active prompt, if there is one.
-void clear_prompt(response& r, const update_context& update);
+void clear_prompt(response& response, const update_context& update);
 
 } // namespace coursegate::telegram_bot

@@ -11,11 +11,12 @@ namespace {
 using texts::say;
 
 bool is_included_in_order(
-    const courses::student_course& c, const courses::visible_lesson& lesson, const std::string& order_id)
+    const courses::student_course& course, const courses::visible_lesson& lesson, const std::string& order_id)
 {
-    return std::ranges::any_of(c.entitlements, [&](const courses::entitlement& e) {
-        return e.source == order_id && (e.lesson_id == 0 || e.lesson_id == lesson.trail.lesson.id) &&
-               (!e.follows_unlock_rules || lesson.seen != courses::display_state::locked);
+    return std::ranges::any_of(course.entitlements, [&](const courses::entitlement& entitlement) {
+        return entitlement.source == order_id &&
+               (entitlement.lesson_id == 0 || entitlement.lesson_id == lesson.trail.lesson.id) &&
+               (!entitlement.follows_unlock_rules || lesson.seen != courses::display_state::locked);
     });
 }
 
@@ -52,22 +53,23 @@ std::optional<button> first_play_button(db::transaction& tx, const bot_context& 
 {
     const auto view = courses::read_student_snapshot(tx, user_id);
     courses::next_action first, next;
-    for (const auto& c : view.courses) {
-        const auto action = courses::choose_next_action(view, c, [&](const courses::visible_lesson& lesson) {
-            if (!is_included_in_order(c, lesson, order_id) || lesson.trail.media.empty())
-                return false;
-            if (first.lesson_id == 0)
-                first = {.course_id = c.course.id, .lesson_id = lesson.trail.lesson.id};
-            return true;
-        });
+    for (const auto& course : view.courses) {
+        const auto action =
+            courses::choose_next_action(view, course, [&](const courses::visible_lesson& lesson) {
+                if (!is_included_in_order(course, lesson, order_id) || lesson.trail.media.empty())
+                    return false;
+                if (first.lesson_id == 0)
+                    first = {.course_id = course.course.id, .lesson_id = lesson.trail.lesson.id};
+                return true;
+            });
         if (action.lesson_id != 0)
             next = std::min(next, action, courses::comes_before);
     }
     const auto& chosen = next.lesson_id != 0 ? next : first;
     if (chosen.lesson_id == 0)
         return std::nullopt;
-    const auto in_courses = std::ranges::count_if(view.courses, [&](const courses::student_course& c) {
-        return c.syllabus->index_by_lesson.contains(chosen.lesson_id);
+    const auto in_courses = std::ranges::count_if(view.courses, [&](const courses::student_course& course) {
+        return course.syllabus->index_by_lesson.contains(chosen.lesson_id);
     });
     return play_button(ctx, chosen.course_id, chosen.lesson_id, in_courses > 1, "▶️ " + tr.text(say("Watch")));
 }

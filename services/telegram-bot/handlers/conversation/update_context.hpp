@@ -89,13 +89,13 @@ struct response
     std::vector<std::function<void(db::transaction&)>> writes{};
 
     response() = default;
-    explicit response(telegram_bot::message m) { replies.push_back({std::move(m)}); }
+    explicit response(telegram_bot::message content) { replies.push_back({std::move(content)}); }
     // Edits the message whose button was pressed, or sends a new message if no button was pressed.
-    static response edit_or_send(const update_context& update, telegram_bot::message m)
+    static response edit_or_send(const update_context& update, telegram_bot::message content)
     {
         response out;
-        out.replies.push_back(
-            {std::move(m), update.update.kind == update_kind::button_pressed ? update.update.message_id : 0});
+        out.replies.push_back({std::move(content),
+            update.update.kind == update_kind::button_pressed ? update.update.message_id : 0});
         return out;
     }
 };

@@ -24,16 +24,17 @@ constexpr std::string_view fallback_language = "en";
 // Above this many calls, a menu button keeps its label until next time: under load, replies need the connections.
 constexpr std::size_t max_menu_button_calls = 16;
 
-json webhook_parameters(const webhook& w)
+json webhook_parameters(const webhook& webhook)
 {
-    return {
-        {"url", w.url}, {"secret_token", w.secret}, {"allowed_updates", json::parse(allowed_updates_json())}};
+    return {{"url", webhook.url}, {"secret_token", webhook.secret},
+        {"allowed_updates", json::parse(allowed_updates_json())}};
 }
 
 } // namespace
 
-bot_profile::bot_profile(async::executor ex, bot_context& ctx, telegram_client& telegram, profile_settings s)
-    : ctx_(ctx), telegram_(telegram), settings_(std::move(s)), loops_(std::move(ex))
+bot_profile::bot_profile(
+    async::executor ex, bot_context& ctx, telegram_client& telegram, profile_settings settings)
+    : ctx_(ctx), telegram_(telegram), settings_(std::move(settings)), loops_(std::move(ex))
 {}
 
 async::task<void> bot_profile::start()
@@ -46,15 +47,15 @@ async::task<void> bot_profile::start()
     ctx_.localize_menu_button = [this](const update_context& update, const std::string& l) {
         localize_menu_button(update, l);
     };
-    for (auto& b : ctx_.bots) {
-        const auto as_before = std::ranges::find(known, b.name, &known_bot::name);
+    for (auto& app : ctx_.bots) {
+        const auto as_before = std::ranges::find(known, app.name, &known_bot::name);
         if (as_before != known.end()) {
-            b.id = as_before->id;
-            b.username = as_before->username;
-            profiles_[b.name] = as_before->profile_digest;
+            app.id = as_before->id;
+            app.username = as_before->username;
+            profiles_[app.name] = as_before->profile_digest;
         }
-        errors_[b.name] = "has not been verified with Telegram yet";
-        loops_.spawn("bot profile", [this, &b] { return run_sync_loop(b); });
+        errors_[app.name] = "has not been verified with Telegram yet";
+        loops_.spawn("bot profile", [this, &app] { return run_sync_loop(app); });
     }
 }
 

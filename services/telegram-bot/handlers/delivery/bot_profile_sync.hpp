@@ -39,7 +39,7 @@ struct profile_settings
 class bot_profile final : public async::component
 {
 public:
-    bot_profile(async::executor ex, bot_context& ctx, telegram_client& telegram, profile_settings s);
+    bot_profile(async::executor ex, bot_context& ctx, telegram_client& telegram, profile_settings settings);
 
     std::string_view name() const override { return "bot-profile"; }
     async::task<void> start() override;

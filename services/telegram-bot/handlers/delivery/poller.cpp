@@ -26,8 +26,8 @@ constexpr std::chrono::seconds poll_delay_after_invalid_token{30};
 
 struct poller::bot_state
 {
-    bot_state(async::executor ex, std::string b)
-        : bot(std::move(b)), polls(std::make_unique<async::task_group>(ex)),
+    bot_state(async::executor ex, std::string bot_name)
+        : bot(std::move(bot_name)), polls(std::make_unique<async::task_group>(ex)),
           poll_age(metrics::get_gauge("coursegate_telegram_poll_age_seconds",
               "Time since the last successful Telegram poll", {{"bot", bot}}))
     {}
@@ -44,8 +44,8 @@ struct poller::bot_state
 };
 
 poller::poller(async::executor ex, db::pool& db, telegram_client& telegram, update_intake& intake,
-    std::vector<std::string> bots, poll_settings s)
-    : executor_(ex), db_(db), telegram_(telegram), intake_(intake), settings_(std::move(s)), loops_(ex)
+    std::vector<std::string> bots, poll_settings settings)
+    : executor_(ex), db_(db), telegram_(telegram), intake_(intake), settings_(std::move(settings)), loops_(ex)
 {
     for (auto& b : bots)
         bots_.push_back(std::make_unique<bot_state>(ex, std::move(b)));
@@ -63,45 +63,45 @@ async::task<void> poller::start()
 async::task<void> poller::stop()
 {
     co_await loops_.close();
-    for (const auto& s : bots_) {
-        co_await s->polls->close();
-        if (!s->lease)
+    for (const auto& state : bots_) {
+        co_await state->polls->close();
+        if (!state->lease)
             continue;
         try {
-            co_await db_.transact([&s](db::transaction& tx) { release_lease(tx, *s->lease); });
+            co_await db_.transact([&state](db::transaction& tx) { release_lease(tx, *state->lease); });
         }
-        catch (const base::dependency_down& e) {
-            log::info(
-                "could not release polling lease; it will expire", {{"bot", s->bot}, {"error", e.what()}});
+        catch (const base::dependency_down& error) {
+            log::info("could not release polling lease; it will expire",
+                {{"bot", state->bot}, {"error", error.what()}});
         }
-        s->lease.reset();
+        state->lease.reset();
     }
 }
 
-std::chrono::seconds poller::time_since_last_poll(const bot_state& s) const
+std::chrono::seconds poller::time_since_last_poll(const bot_state& state) const
 {
-    return std::chrono::duration_cast<std::chrono::seconds>(steady::now() - s.last_response_at);
+    return std::chrono::duration_cast<std::chrono::seconds>(steady::now() - state.last_response_at);
 }
 
 async::health poller::check() const
 {
     async::health out;
     const auto max_delay = settings_.timeout + 3 * poll_grace_period;
-    for (const auto& s : bots_) {
+    for (const auto& state : bots_) {
         const auto silence =
-            s->lease ? time_since_last_poll(*s) : std::chrono::seconds(0); // 0 unless we lead
-        s->poll_age.set(static_cast<double>(silence.count()));
+            state->lease ? time_since_last_poll(*state) : std::chrono::seconds(0); // 0 unless we lead
+        state->poll_age.set(static_cast<double>(silence.count()));
         if (silence > max_delay) {
             out.ok = false;
-            out.detail = fmt::format("no successful Telegram poll for bot '{}' in {} s{}{}", s->bot,
-                silence.count(), s->last_error.empty() ? "" : ": ", s->last_error);
+            out.detail = fmt::format("no successful Telegram poll for bot '{}' in {} s{}{}", state->bot,
+                silence.count(), state->last_error.empty() ? "" : ": ", state->last_error);
         }
     }
     return out;
 }
 
 // Takes and renews the lease, and polls while holding it.
-async::task<void> poller::run_leader_election(bot_state& s)
+async::task<void> poller::run_leader_election(bot_state& state)
 {
     while (true) {
         const auto asked = steady::now();
@@ -110,10 +110,10 @@ async::task<void> poller::run_leader_election(bot_state& s)
         bool is_known = true;
         try {
             now = co_await db_.autocommit([&](db::transaction& tx) {
-                return db::acquire_lease(tx, "poll/" + s.bot, settings_.instance, settings_.lease);
+                return db::acquire_lease(tx, "poll/" + state.bot, settings_.instance, settings_.lease);
             });
-            const auto read_offset = [&](db::transaction& tx) { return load_poll_offset(tx, s.bot); };
-            if (now && (!s.lease || s.lease->term != now->term))
+            const auto read_offset = [&](db::transaction& tx) { return load_poll_offset(tx, state.bot); };
+            if (now && (!state.lease || state.lease->term != now->term))
                 offset = co_await db_.transact(read_offset);
         }
         catch (const std::exception& error) {
@@ -122,39 +122,39 @@ async::task<void> poller::run_leader_election(bot_state& s)
             is_known = false;
         }
         if (is_known && now) {
-            s.leader_until = asked + settings_.lease;
-            const bool is_new = !s.lease || s.lease->term != now->term;
-            s.lease = now;
+            state.leader_until = asked + settings_.lease;
+            const bool is_new = !state.lease || state.lease->term != now->term;
+            state.lease = now;
             if (is_new) {
-                co_await stop_polling(s);
-                log::info("started polling", {{"bot", s.bot}, {"term", now->term}});
-                s.offset = offset;
-                s.last_response_at = steady::now();
-                s.polls->spawn("polling", [this, &s] { return run_poll_loop(s); });
+                co_await stop_polling(state);
+                log::info("started polling", {{"bot", state.bot}, {"term", now->term}});
+                state.offset = offset;
+                state.last_response_at = steady::now();
+                state.polls->spawn("polling", [this, &state] { return run_poll_loop(state); });
             }
         }
-        else if (s.lease && (is_known || steady::now() > s.leader_until)) {
-            log::warning("polling taken over by another instance", {{"bot", s.bot}});
-            s.lease.reset();
-            co_await stop_polling(s);
+        else if (state.lease && (is_known || steady::now() > state.leader_until)) {
+            log::warning("polling taken over by another instance", {{"bot", state.bot}});
+            state.lease.reset();
+            co_await stop_polling(state);
         }
         co_await async::sleep_for(settings_.lease / 3);
     }
 }
 
-async::task<void> poller::stop_polling(bot_state& s)
+async::task<void> poller::stop_polling(bot_state& state)
 {
-    co_await s.polls->close();
-    s.polls = std::make_unique<async::task_group>(executor_);
+    co_await state.polls->close();
+    state.polls = std::make_unique<async::task_group>(executor_);
 }
 
-async::task<void> poller::run_poll_loop(bot_state& s)
+async::task<void> poller::run_poll_loop(bot_state& state)
 {
     while (true) {
         milliseconds rest{0};
         std::string error;
         try {
-            rest = co_await poll_once(s);
+            rest = co_await poll_once(state);
         }
         catch (const std::exception& failure) { // Telegram keeps the updates that we could not store
             if (async::is_cancellation(failure))
@@ -162,9 +162,9 @@ async::task<void> poller::run_poll_loop(bot_state& s)
             error = failure.what();
         }
         if (!error.empty()) {
-            s.last_error = error;
-            log::warning("could not store updates", {{"bot", s.bot}, {"error", error}});
-            rest = s.pause.next();
+            state.last_error = error;
+            log::warning("could not store updates", {{"bot", state.bot}, {"error", error}});
+            rest = state.pause.next();
         }
         if (rest.count() > 0)
             co_await async::sleep_for(rest);
@@ -172,76 +172,77 @@ async::task<void> poller::run_poll_loop(bot_state& s)
 }
 
 // Returns how long to wait before the next poll.
-async::task<milliseconds> poller::poll_once(bot_state& s)
+async::task<milliseconds> poller::poll_once(bot_state& state)
 {
     const auto parameters = fmt::format(R"({{"offset":{},"limit":{},"timeout":{},"allowed_updates":{}}})",
-        s.offset, updates_per_poll, settings_.timeout.count(), allowed_updates_json());
+        state.offset, updates_per_poll, settings_.timeout.count(), allowed_updates_json());
     const auto api_response =
-        co_await telegram_.call(s.bot, "getUpdates", parameters, settings_.timeout + poll_grace_period);
+        co_await telegram_.call(state.bot, "getUpdates", parameters, settings_.timeout + poll_grace_period);
     if (!api_response) {
-        if (s.last_error.empty())
+        if (state.last_error.empty())
             log::warning(
-                "Telegram is not responding", {{"bot", s.bot}, {"error", api_response.error().detail}});
-        s.last_error = api_response.error().detail;
-        co_return s.pause.next();
+                "Telegram is not responding", {{"bot", state.bot}, {"error", api_response.error().detail}});
+        state.last_error = api_response.error().detail;
+        co_return state.pause.next();
     }
     if (!api_response->ok)
-        co_return co_await handle_poll_error(s, *api_response);
+        co_return co_await handle_poll_error(state, *api_response);
     auto all = parse_updates(api_response->body);
-    s.last_response_at = steady::now();
-    if (!s.last_error.empty())
-        log::info("connection to Telegram restored", {{"bot", s.bot}});
-    s.last_error.clear();
+    state.last_response_at = steady::now();
+    if (!state.last_error.empty())
+        log::info("connection to Telegram restored", {{"bot", state.bot}});
+    state.last_error.clear();
     if (all.empty()) {
-        co_await db_.transact(
-            [&s](db::transaction& tx) { save_poll_offset(tx, s.bot, s.offset); }); // records the time
-        s.pause.reset();
+        co_await db_.transact([&state](db::transaction& tx) {
+            save_poll_offset(tx, state.bot, state.offset);
+        }); // records the time
+        state.pause.reset();
         co_return milliseconds(0);
     }
-    intake_.answer_urgent_queries(s.bot, all);
-    const bool is_ours = co_await store_update_batch(s, std::move(all));
-    s.pause.reset();
+    intake_.answer_urgent_queries(state.bot, all);
+    const bool is_ours = co_await store_update_batch(state, std::move(all));
+    state.pause.reset();
     co_return is_ours ? milliseconds(0) : settings_.lease; // not ours: run_leader_election() stops this loop
 }
 
-async::task<bool> poller::store_update_batch(bot_state& s, std::vector<received_update> all)
+async::task<bool> poller::store_update_batch(bot_state& state, std::vector<received_update> all)
 {
     // Update ids may restart from a lower value, so use the last id, not the highest.
     const auto next = all.back().parsed.id + 1;
-    const auto worth = update_intake::updates_to_store(s.bot, all);
+    const auto worth = update_intake::updates_to_store(state.bot, all);
     const auto claim_owner = intake_.claim_owner();
-    const auto lease = *s.lease;
+    const auto lease = *state.lease;
     const auto how = co_await db_.transact([&](db::transaction& tx) -> std::optional<stored_updates> {
         if (!db::is_still_leader(tx, lease))
             return std::nullopt;
-        auto out = worth.empty() ? stored_updates{} : store_updates(tx, s.bot, worth, claim_owner);
-        save_poll_offset(tx, s.bot, next);
+        auto out = worth.empty() ? stored_updates{} : store_updates(tx, state.bot, worth, claim_owner);
+        save_poll_offset(tx, state.bot, next);
         return out;
     });
     if (!how)
         co_return false;
-    s.offset = next;
-    intake_.dispatch_claimed(s.bot, std::move(all), *how);
+    state.offset = next;
+    intake_.dispatch_claimed(state.bot, std::move(all), *how);
     co_return true;
 }
 
-async::task<milliseconds> poller::handle_poll_error(bot_state& s, const telegram_response& why)
+async::task<milliseconds> poller::handle_poll_error(bot_state& state, const telegram_response& why)
 {
     if (why.status == 429)
         co_return why.retry_after;
-    if (s.last_error != why.description)
-        log::warning("Telegram rejected poll", {{"bot", s.bot}, {"error", why.description}});
-    s.last_error = why.description;
+    if (state.last_error != why.description)
+        log::warning("Telegram rejected poll", {{"bot", state.bot}, {"error", why.description}});
+    state.last_error = why.description;
     if (why.status == 409 && why.description.find("webhook is active") != std::string::npos) {
         // The bot had a webhook before, but the settings now say to poll it.
-        const auto deleted = co_await telegram_.call(s.bot, "deleteWebhook", "{}");
+        const auto deleted = co_await telegram_.call(state.bot, "deleteWebhook", "{}");
         co_return deleted && deleted->ok ? milliseconds(0) : settings_.conflict;
     }
     if (why.status == 409)
         co_return settings_.conflict;
     if (why.is_token_rejected())
         co_return poll_delay_after_invalid_token;
-    co_return s.pause.next();
+    co_return state.pause.next();
 }
 
 } // namespace coursegate::telegram_bot

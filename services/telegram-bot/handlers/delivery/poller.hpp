@@ -33,7 +33,7 @@ public:
     // `db`: a pool that handlers don't use. In Telegram's queue a checkout waits behind all messages, so messages must
     // be stored at once, however busy the handlers are. `bots`: those without a webhook.
     poller(async::executor ex, db::pool& db, telegram_client& telegram, update_intake& intake,
-        std::vector<std::string> bots, poll_settings s);
+        std::vector<std::string> bots, poll_settings settings);
     ~poller() override;
 
     std::string_view name() const override { return "polling"; }
@@ -45,13 +45,13 @@ public:
 private:
     struct bot_state; // of one bot
 
-    async::task<void> run_leader_election(bot_state& s);
-    async::task<void> stop_polling(bot_state& s);
-    async::task<void> run_poll_loop(bot_state& s);
-    async::task<std::chrono::milliseconds> poll_once(bot_state& s);
-    async::task<bool> store_update_batch(bot_state& s, std::vector<received_update> all);
-    async::task<std::chrono::milliseconds> handle_poll_error(bot_state& s, const telegram_response& why);
-    std::chrono::seconds time_since_last_poll(const bot_state& s) const;
+    async::task<void> run_leader_election(bot_state& state);
+    async::task<void> stop_polling(bot_state& state);
+    async::task<void> run_poll_loop(bot_state& state);
+    async::task<std::chrono::milliseconds> poll_once(bot_state& state);
+    async::task<bool> store_update_batch(bot_state& state, std::vector<received_update> all);
+    async::task<std::chrono::milliseconds> handle_poll_error(bot_state& state, const telegram_response& why);
+    std::chrono::seconds time_since_last_poll(const bot_state& state) const;
 
     async::executor executor_;
     db::pool& db_;

@@ -17,13 +17,13 @@ constexpr std::chrono::seconds checkout_timeout{8}; // ten seconds, less two for
 
 } // namespace
 
-async::task<void> checkout_handler::answer_pre_checkout_query(std::string bot, update u)
+async::task<void> checkout_handler::answer_pre_checkout_query(std::string bot, update update)
 {
     static auto& seconds =
         metrics::get_histogram("coursegate_telegram_checkout_seconds", "Time to answer a pre-checkout query");
     const metrics::stopwatch watch(seconds);
-    const auto objection = co_await find_rejection_reason(u);
-    nlohmann::json parameters{{"pre_checkout_query_id", u.query_id}, {"ok", objection.empty()}};
+    const auto objection = co_await find_rejection_reason(update);
+    nlohmann::json parameters{{"pre_checkout_query_id", update.query_id}, {"ok", objection.empty()}};
     if (!objection.empty())
         parameters["error_message"] = objection;
     const auto api_result =
@@ -33,22 +33,22 @@ async::task<void> checkout_handler::answer_pre_checkout_query(std::string bot, u
             {{"bot", bot}, {"error", api_result ? api_result->description : api_result.error().detail}});
 }
 
-async::task<std::string> checkout_handler::find_rejection_reason(update u)
+async::task<std::string> checkout_handler::find_rejection_reason(update update)
 {
     checkout_decision decision{say("Order not found. You have not been charged.")};
     try {
-        const auto body = [&](db::transaction& tx) { return ctx_.hooks.decide_checkout(tx, u); };
+        const auto body = [&](db::transaction& tx) { return ctx_.hooks.decide_checkout(tx, update); };
         if (ctx_.hooks.decide_checkout != nullptr)
             decision = co_await db_.read_once(body);
     }
-    catch (const base::dependency_down& e) {
-        log::warning("could not look up order for checkout", {{"error", e.what()}});
+    catch (const base::dependency_down& error) {
+        log::warning("could not look up order for checkout", {{"error", error.what()}});
         decision.rejection =
             say("We cannot verify this order right now. Please try again in a minute. You have not been "
                 "charged.");
     }
     if (decision.language.empty())
-        decision.language = texts::preferred_language(u.from.language_code).value_or("en");
+        decision.language = texts::preferred_language(update.from.language_code).value_or("en");
     co_return decision.rejection.empty() ? std::string()
                                          : ctx_.texts.text(decision.language, decision.rejection);
 }

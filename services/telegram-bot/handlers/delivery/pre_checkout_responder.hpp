@@ -21,10 +21,10 @@ public:
     // Accepts the checkout only if integration_hooks::decide_checkout is set and has no objection. Otherwise rejects,
     // with a reason in the person's language. Crash before the response: Telegram cancels the payment, and nothing is
     // paid.
-    async::task<void> answer_pre_checkout_query(std::string bot, update u);
+    async::task<void> answer_pre_checkout_query(std::string bot, update update);
 
 private:
-    async::task<std::string> find_rejection_reason(update u);
+    async::task<std::string> find_rejection_reason(update update);
 
     db::pool& db_;
     const bot_context& ctx_;

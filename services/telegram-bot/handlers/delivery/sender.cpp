@@ -41,25 +41,25 @@ void count_send_attempt(int priority, message_state outcome)
         .increment();
 }
 
-bool error_contains_any(const telegram_response& a, std::initializer_list<std::string_view> any)
+bool error_contains_any(const telegram_response& response, std::initializer_list<std::string_view> any)
 {
     return std::ranges::any_of(
-        any, [&](std::string_view one) { return a.description.find(one) != std::string::npos; });
+        any, [&](std::string_view one) { return response.description.find(one) != std::string::npos; });
 }
 
-std::string send_parameters_json(const outgoing_message& m, const std::string& body)
+std::string send_parameters_json(const outgoing_message& outgoing, const std::string& body)
 {
-    auto out = "{\"chat_id\":" + std::to_string(m.chat_id);
-    if (m.edits != 0)
-        out += ",\"message_id\":" + std::to_string(m.edits);
+    auto out = "{\"chat_id\":" + std::to_string(outgoing.chat_id);
+    if (outgoing.edits != 0)
+        out += ",\"message_id\":" + std::to_string(outgoing.edits);
     return out + "," + body.substr(body.find('{') + 1);
 }
 
-send_outcome make_outcome(const outgoing_message& m, message_state state, std::string failure = {})
+send_outcome make_outcome(const outgoing_message& outgoing, message_state state, std::string failure = {})
 {
     send_outcome out;
-    out.id = m.id;
-    out.by_key = m.by_key;
+    out.id = outgoing.id;
+    out.by_key = outgoing.by_key;
     out.state = state;
     out.failure = std::move(failure);
     return out;
@@ -75,8 +75,8 @@ struct sender::send_result
 
 struct sender::bot_state
 {
-    bot_state(async::executor ex, std::string b)
-        : bot(std::move(b)), wake(std::make_shared<async::signal>(ex))
+    bot_state(async::executor ex, std::string bot_name)
+        : bot(std::move(bot_name)), wake(std::make_shared<async::signal>(ex))
     {}
 
     std::string bot;
@@ -94,15 +94,15 @@ struct sender::bot_state
     std::map<std::int64_t, steady::time_point> refused; // chats with a recent 429
 };
 
-sender::sender(async::executor ex, bot_context& ctx, telegram_client& telegram, sender_settings s)
-    : executor_(ex), ctx_(ctx), telegram_(telegram), settings_(std::move(s)), loops_(ex),
+sender::sender(async::executor ex, bot_context& ctx, telegram_client& telegram, sender_settings settings)
+    : executor_(ex), ctx_(ctx), telegram_(telegram), settings_(std::move(settings)), loops_(ex),
       lost_(ex, "recover orphaned messages", [this] { return recover_orphaned(); }), seen_at_(steady::now()),
       recovery_starts_at_(seen_at_ + recovery_interval), probes_(ex), calls_(ex)
 {
-    for (const auto& b : ctx.bots) {
-        bots_.push_back(std::make_shared<bot_state>(ex, b.name));
+    for (const auto& app : ctx.bots) {
+        bots_.push_back(std::make_shared<bot_state>(ex, app.name));
         const auto wake = [signal = bots_.back()->wake] { signal->set(); };
-        ctx.db.on_commit(messages_topic + b.name, wake);
+        ctx.db.on_commit(messages_topic + app.name, wake);
         ctx.db.wake_when(message_is_pending, wake);
     }
 }
@@ -135,52 +135,54 @@ async::task<void> sender::stop()
 async::health sender::check() const
 {
     async::health out;
-    for (const auto& s : bots_)
-        if (!s->last_error.empty() || (!stopping_ && steady::now() - s->polled_at > stall_timeout)) {
+    for (const auto& state : bots_)
+        if (!state->last_error.empty() || (!stopping_ && steady::now() - state->polled_at > stall_timeout)) {
             out.ok = false;
-            out.detail =
-                "the bot '" + s->bot + "' cannot send: " +
-                (s->last_error.empty() ? "message queue has not been polled for a minute" : s->last_error);
+            out.detail = "the bot '" + state->bot + "' cannot send: " +
+                         (state->last_error.empty() ? "message queue has not been polled for a minute"
+                                                    : state->last_error);
         }
     return out;
 }
 
 // Each transaction stores the finished outcomes and claims the next messages. A commit in doubt is retried: a
 // stored outcome is no longer claimed, so the retry does not change it.
-async::task<void> sender::run_send_loop(bot_state& s)
+async::task<void> sender::run_send_loop(bot_state& state)
 {
     base::backoff away;
     const auto enough = settings_.max_concurrent_calls * 3 / 4;
-    while (!stopping_ || s.calls > 0 || !s.ended.empty()) {
-        const auto now = s.polled_at = steady::now();
-        const bool has_failed = s.failures >= outage_failure_threshold;
-        const bool takes =
-            !stopping_ && !s.is_waiting && s.paused_until <= now && s.calls <= (has_failed ? 0 : enough);
-        if (!takes && s.ended.empty()) { // the end of a call wakes us
-            co_await s.wake->wait_for(std::chrono::seconds(1));
+    while (!stopping_ || state.calls > 0 || !state.ended.empty()) {
+        const auto now = state.polled_at = steady::now();
+        const bool has_failed = state.failures >= outage_failure_threshold;
+        const bool takes = !stopping_ && !state.is_waiting && state.paused_until <= now &&
+                           state.calls <= (has_failed ? 0 : enough);
+        if (!takes && state.ended.empty()) { // the end of a call wakes us
+            co_await state.wake->wait_for(std::chrono::seconds(1));
             continue;
         }
-        const auto ended = std::exchange(s.ended, {});
+        const auto ended = std::exchange(state.ended, {});
         std::chrono::microseconds pause{0};
         bool is_away = false;
         try {
-            if (s.is_in_doubt)
-                co_await release_claims(s);
+            if (state.is_in_doubt)
+                co_await release_claims(state);
             // After failures, a single message tests whether Telegram has recovered.
-            const auto capacity = has_failed ? 1 : settings_.max_concurrent_calls - s.calls;
+            const auto capacity = has_failed ? 1 : settings_.max_concurrent_calls - state.calls;
             auto taken = co_await ctx_.db.transact([&](db::transaction& tx) {
                 record_results(tx, ended);
-                return takes ? claim_due_messages(tx, s.bot, settings_.instance, capacity, settings_.limits)
-                             : claimed_batch();
+                return takes
+                           ? claim_due_messages(tx, state.bot, settings_.instance, capacity, settings_.limits)
+                           : claimed_batch();
             });
             for (const auto& one : ended)
-                s.in_flight.erase(one.what.id);
+                state.in_flight.erase(one.what.id);
             pause = taken.next_check;
-            for (auto& m : taken.messages) {
-                ++s.calls;
-                s.in_flight.insert(m.id);
-                const auto one = std::make_shared<outgoing_message>(std::move(m));
-                calls_.spawn("send message", [this, &s, one] { return send_message(s, std::move(*one)); });
+            for (auto& outgoing : taken.messages) {
+                ++state.calls;
+                state.in_flight.insert(outgoing.id);
+                const auto one = std::make_shared<outgoing_message>(std::move(outgoing));
+                calls_.spawn(
+                    "send message", [this, &state, one] { return send_message(state, std::move(*one)); });
             }
             away.reset();
         }
@@ -188,16 +190,17 @@ async::task<void> sender::run_send_loop(bot_state& s)
             if (async::is_cancellation(error))
                 throw;
             if (away.failures() == 0)
-                log::warning("sending paused by database error", {{"bot", s.bot}, {"error", error.what()}});
-            is_away = s.is_in_doubt = true;
-            s.ended.insert(s.ended.begin(), ended.begin(), ended.end());
+                log::warning(
+                    "sending paused by database error", {{"bot", state.bot}, {"error", error.what()}});
+            is_away = state.is_in_doubt = true;
+            state.ended.insert(state.ended.begin(), ended.begin(), ended.end());
         }
         if (is_away && stopping_)
             co_return; // their outcomes will count as unsure
         if (is_away)
-            co_await wait_for_work(s, steady::now() + away.next());
-        else if (pause.count() > 0 && s.ended.empty())
-            co_await s.wake->wait_for(pause);
+            co_await wait_for_work(state, steady::now() + away.next());
+        else if (pause.count() > 0 && state.ended.empty())
+            co_await state.wake->wait_for(pause);
     }
 }
 
@@ -214,23 +217,23 @@ void sender::record_results(db::transaction& tx, const std::vector<send_result>&
 }
 
 // Sleeps until `until`, ignoring wake-ups.
-async::task<void> sender::wait_for_work(bot_state& s, steady::time_point until)
+async::task<void> sender::wait_for_work(bot_state& state, steady::time_point until)
 {
     while (!stopping_ && steady::now() < until)
-        co_await s.wake->wait_for(
+        co_await state.wake->wait_for(
             std::chrono::duration_cast<std::chrono::microseconds>(until - steady::now()));
 }
 
 // A claim in doubt may have been committed. Messages that are claimed in our name but not in `in_flight` were
 // never sent, so release them.
-async::task<void> sender::release_claims(bot_state& s)
+async::task<void> sender::release_claims(bot_state& state)
 {
-    const std::vector<std::int64_t> in_flight(s.in_flight.begin(), s.in_flight.end());
+    const std::vector<std::int64_t> in_flight(state.in_flight.begin(), state.in_flight.end());
     co_await ctx_.db.transact([&](db::transaction& tx) {
-        release_message_claims(tx, s.bot, settings_.instance, in_flight);
+        release_message_claims(tx, state.bot, settings_.instance, in_flight);
         apply_quiet_hours_and_expiry(tx); // quiet hours may have begun
     });
-    s.is_in_doubt = false;
+    state.is_in_doubt = false;
 }
 
 // While the database is down, the claims of finished calls expire before their outcomes can be stored. So
@@ -257,157 +260,163 @@ async::task<std::chrono::microseconds> sender::recover_orphaned()
     co_return recovery_interval;
 }
 
-async::task<void> sender::send_message(bot_state& s, outgoing_message m)
+async::task<void> sender::send_message(bot_state& state, outgoing_message outgoing)
 {
-    if (m.after.count() > 0)
-        co_await async::sleep_for(m.after);
-    const auto* const method = m.edits != 0 ? "editMessageText" : "sendMessage";
-    const auto body = decrypt_message_secret(ctx_.keys, s.bot, m.key, m.secret_ciphertext, m.body);
+    if (outgoing.after.count() > 0)
+        co_await async::sleep_for(outgoing.after);
+    const auto* const method = outgoing.edits != 0 ? "editMessageText" : "sendMessage";
+    const auto body =
+        decrypt_message_secret(ctx_.keys, state.bot, outgoing.key, outgoing.secret_ciphertext, outgoing.body);
     if (!body) {
-        --s.calls;
-        s.ended.push_back({make_outcome(
-            m, message_state::refused, "could not decrypt link: encryption key is no longer available")});
-        s.wake->set();
+        --state.calls;
+        state.ended.push_back({make_outcome(outgoing, message_state::refused,
+            "could not decrypt link: encryption key is no longer available")});
+        state.wake->set();
         co_return;
     }
     const auto qr = parse_qr_image(*body);
-    auto call = qr ? telegram_.send_photo(s.bot, m.chat_id,
+    auto call = qr ? telegram_.send_photo(state.bot, outgoing.chat_id,
                          images::encode_png(images::make_qr_code(qr->text)), qr->parameters, call_timeout)
-                   : telegram_.call(s.bot, method, send_parameters_json(m, *body), call_timeout);
+                   : telegram_.call(state.bot, method, send_parameters_json(outgoing, *body), call_timeout);
     const auto api_response = co_await std::move(call);
-    --s.calls;
+    --state.calls;
 
     send_result end;
     if (!api_response)
-        end = handle_network_error(s, m, api_response.error());
+        end = handle_network_error(state, outgoing, api_response.error());
     else if (api_response->ok) {
-        end.what = make_outcome(m, message_state::sent);
+        end.what = make_outcome(outgoing, message_state::sent);
         end.what.message_id = api_response->message_id;
     }
     else
-        end = handle_api_error(s, m, *api_response);
+        end = handle_api_error(state, outgoing, *api_response);
     if (api_response && !api_response->is_token_rejected()) {
-        s.last_error.clear();
+        state.last_error.clear();
         if (api_response->status < 500) {
-            s.failures = 0;
-            s.pause.reset();
+            state.failures = 0;
+            state.pause.reset();
         }
     }
-    count_send_attempt(m.priority, end.what.is_unsure ? message_state::unconfirmed : end.what.state);
-    s.ended.push_back(std::move(end));
-    s.wake->set();
+    count_send_attempt(outgoing.priority, end.what.is_unsure ? message_state::unconfirmed : end.what.state);
+    state.ended.push_back(std::move(end));
+    state.wake->set();
 }
 
 sender::send_result sender::handle_network_error(
-    bot_state& s, const outgoing_message& m, const base::error& why)
+    bot_state& state, const outgoing_message& outgoing, const base::error& why)
 {
     if (!http::is_definitely_unsent(why))
-        return retry_or_fail(s, m, why.detail, m.edits == 0);
-    if (s.pause.failures() == 0)
-        log::warning("Telegram is unreachable", {{"bot", s.bot}, {"error", why.detail}});
-    wait_for_telegram(s);
-    return {make_outcome(m, message_state::waiting)};
+        return retry_or_fail(state, outgoing, why.detail, outgoing.edits == 0);
+    if (state.pause.failures() == 0)
+        log::warning("Telegram is unreachable", {{"bot", state.bot}, {"error", why.detail}});
+    wait_for_telegram(state);
+    return {make_outcome(outgoing, message_state::waiting)};
 }
 
 // The calls in flight fail together, so they share one wait.
-void sender::wait_for_telegram(bot_state& s)
+void sender::wait_for_telegram(bot_state& state)
 {
-    if (!s.is_waiting)
-        s.is_waiting = probes_.spawn("waiting for Telegram", [this, &s] { return probe_until_reachable(s); });
+    if (!state.is_waiting)
+        state.is_waiting =
+            probes_.spawn("waiting for Telegram", [this, &state] { return probe_until_reachable(state); });
 }
 
 // Probes with a harmless call, not with a message: a message of unknown outcome may have to be given up.
-async::task<void> sender::probe_until_reachable(bot_state& s)
+async::task<void> sender::probe_until_reachable(bot_state& state)
 {
     for (bool is_reachable = false; !is_reachable;) {
-        co_await async::sleep_for(s.pause.next());
-        const auto api_result = co_await telegram_.call(s.bot, "getMe", "{}", call_timeout);
+        co_await async::sleep_for(state.pause.next());
+        const auto api_result = co_await telegram_.call(state.bot, "getMe", "{}", call_timeout);
         is_reachable = api_result && api_result->status < 500;
     }
-    s.is_waiting = false;
-    s.wake->set();
+    state.is_waiting = false;
+    state.wake->set();
 }
 
 // Handles a try that failed at Telegram or in the network. The chat is paused, to keep its order. A message
 // that may have arrived is sent at most once more. A message that surely did not arrive is not given up
 // during an outage of Telegram.
 sender::send_result sender::retry_or_fail(
-    bot_state& s, const outgoing_message& m, std::string why, bool is_unsure)
+    bot_state& state, const outgoing_message& outgoing, std::string why, bool is_unsure)
 {
-    const bool is_telegram = ++s.failures >= outage_failure_threshold;
+    const bool is_telegram = ++state.failures >= outage_failure_threshold;
     if (is_telegram)
-        wait_for_telegram(s);
-    const bool is_last = is_unsure ? !m.resend_if_unconfirmed || m.was_unsure
-                                   : !is_telegram && m.attempt_count + 1 >= settings_.max_attempts;
-    send_result out{make_outcome(m,
+        wait_for_telegram(state);
+    const bool is_last = is_unsure ? !outgoing.resend_if_unconfirmed || outgoing.was_unsure
+                                   : !is_telegram && outgoing.attempt_count + 1 >= settings_.max_attempts;
+    send_result out{make_outcome(outgoing,
         !is_last    ? message_state::waiting
         : is_unsure ? message_state::unconfirmed
                     : message_state::refused,
         std::move(why))};
     out.what.has_failed = !is_telegram;
     out.what.is_unsure = is_unsure;
-    const milliseconds pause(500 * (1 << std::min(m.attempt_count, 6)));
+    const milliseconds pause(500 * (1 << std::min(outgoing.attempt_count, 6)));
     if (!is_last)
-        out.side_effect = [bot = s.bot, chat = m.chat_id, pause](
+        out.side_effect = [bot = state.bot, chat = outgoing.chat_id, pause](
                               db::transaction& tx) { pause_chat(tx, bot, chat, pause); };
     return out;
 }
 
 sender::send_result sender::handle_api_error(
-    bot_state& s, const outgoing_message& m, const telegram_response& why)
+    bot_state& state, const outgoing_message& outgoing, const telegram_response& why)
 {
-    const auto bot = s.bot;
-    const auto chat = m.chat_id;
+    const auto bot = state.bot;
+    const auto chat = outgoing.chat_id;
     if (why.status == 429)
-        return handle_rate_limit(s, m, why.retry_after);
+        return handle_rate_limit(state, outgoing, why.retry_after);
     // After a 502 or 504 from Telegram's gateway, the call's outcome is unknown.
     if (why.status >= 500)
-        return retry_or_fail(s, m, why.description, m.edits == 0 && (why.status == 502 || why.status == 504));
+        return retry_or_fail(state, outgoing, why.description,
+            outgoing.edits == 0 && (why.status == 502 || why.status == 504));
     if (why.is_token_rejected()) {
-        s.last_error = why.description;
-        s.paused_until = steady::now() + invalid_token_delay;
-        return {make_outcome(m, message_state::waiting)};
+        state.last_error = why.description;
+        state.paused_until = steady::now() + invalid_token_delay;
+        return {make_outcome(outgoing, message_state::waiting)};
     }
-    if (m.edits != 0 && error_contains_any(why, {"message is not modified"})) {
-        send_result out{make_outcome(m, message_state::sent)};
-        out.what.message_id = m.edits;
+    if (outgoing.edits != 0 && error_contains_any(why, {"message is not modified"})) {
+        send_result out{make_outcome(outgoing, message_state::sent)};
+        out.what.message_id = outgoing.edits;
         return out;
     }
-    if (m.edits != 0 && error_contains_any(why,
-                            {"message to edit not found", "message can't be edited", "MESSAGE_ID_INVALID"}))
+    if (outgoing.edits != 0 && error_contains_any(why, {"message to edit not found",
+                                                           "message can't be edited", "MESSAGE_ID_INVALID"}))
     {
-        send_result out{make_outcome(m, message_state::waiting)};
+        send_result out{make_outcome(outgoing, message_state::waiting)};
         out.what.is_new = true;
         return out;
     }
     if (why.migrate_to != 0) {
-        send_result out{make_outcome(m, message_state::waiting)};
+        send_result out{make_outcome(outgoing, message_state::waiting)};
         out.what.chat_id = why.migrate_to;
         out.side_effect = [=, to = why.migrate_to](db::transaction& tx) { migrate_chat(tx, bot, chat, to); };
         return out;
     }
     if (why.status == 403 || error_contains_any(why, {"chat not found"}))
-        return {make_outcome(m, message_state::dropped, why.description),
+        return {make_outcome(outgoing, message_state::dropped, why.description),
             [=](db::transaction& tx) { mark_chat_unreachable(tx, bot, chat); }};
-    log::error("Telegram rejected message", {{"bot", s.bot}, {"message", m.id}, {"error", why.description}});
-    return {make_outcome(m, message_state::refused, why.description)};
+    log::error("Telegram rejected message",
+        {{"bot", state.bot}, {"message", outgoing.id}, {"error", why.description}});
+    return {make_outcome(outgoing, message_state::refused, why.description)};
 }
 
 // Handles a 429: pauses the chat, and also the bot if several chats are rejected within a moment.
-sender::send_result sender::handle_rate_limit(bot_state& s, const outgoing_message& m, milliseconds pause)
+sender::send_result sender::handle_rate_limit(
+    bot_state& state, const outgoing_message& outgoing, milliseconds pause)
 {
     const auto now = steady::now();
-    std::erase_if(s.refused, [now](const auto& r) { return now - r.second > rate_limit_window; });
-    s.refused[m.chat_id] = now;
+    std::erase_if(state.refused, [now](const auto& r) { return now - r.second > rate_limit_window; });
+    state.refused[outgoing.chat_id] = now;
     const auto tenth = static_cast<std::size_t>(settings_.limits.per_second / 10);
-    const bool is_bot = s.refused.size() >= std::max(rate_limited_chat_threshold, tenth);
+    const bool is_bot = state.refused.size() >= std::max(rate_limited_chat_threshold, tenth);
     log::warning("rate limited by Telegram",
-        {{"bot", s.bot}, {"of", is_bot ? "the bot" : "a chat"}, {"ms", pause.count()}});
-    return {make_outcome(m, message_state::waiting), [=, bot = s.bot, chat = m.chat_id](db::transaction& tx) {
-                pause_chat(tx, bot, chat, pause);
-                if (is_bot)
-                    pause_bot(tx, bot, pause);
-            }};
+        {{"bot", state.bot}, {"of", is_bot ? "the bot" : "a chat"}, {"ms", pause.count()}});
+    return {make_outcome(outgoing, message_state::waiting),
+        [=, bot = state.bot, chat = outgoing.chat_id](db::transaction& tx) {
+            pause_chat(tx, bot, chat, pause);
+            if (is_bot)
+                pause_bot(tx, bot, pause);
+        }};
 }
 
 } // namespace coursegate::telegram_bot

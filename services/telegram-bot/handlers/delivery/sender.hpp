@@ -30,7 +30,7 @@ struct sender_settings
 class sender final : public async::component
 {
 public:
-    sender(async::executor ex, bot_context& ctx, telegram_client& telegram, sender_settings s);
+    sender(async::executor ex, bot_context& ctx, telegram_client& telegram, sender_settings settings);
     ~sender() override;
 
     std::string_view name() const override { return "sender"; }
@@ -42,17 +42,21 @@ private:
     struct bot_state;   // of one bot
     struct send_result; // a message's outcome and its side effects
 
-    async::task<void> run_send_loop(bot_state& s);
-    async::task<void> wait_for_work(bot_state& s, std::chrono::steady_clock::time_point until);
-    async::task<void> release_claims(bot_state& s);
+    async::task<void> run_send_loop(bot_state& state);
+    async::task<void> wait_for_work(bot_state& state, std::chrono::steady_clock::time_point until);
+    async::task<void> release_claims(bot_state& state);
     async::task<std::chrono::microseconds> recover_orphaned();
-    async::task<void> send_message(bot_state& s, outgoing_message m);
-    send_result handle_network_error(bot_state& s, const outgoing_message& m, const base::error& why);
-    send_result handle_api_error(bot_state& s, const outgoing_message& m, const telegram_response& why);
-    send_result retry_or_fail(bot_state& s, const outgoing_message& m, std::string why, bool is_unsure);
-    void wait_for_telegram(bot_state& s);
-    async::task<void> probe_until_reachable(bot_state& s);
-    send_result handle_rate_limit(bot_state& s, const outgoing_message& m, std::chrono::milliseconds pause);
+    async::task<void> send_message(bot_state& state, outgoing_message outgoing);
+    send_result handle_network_error(
+        bot_state& state, const outgoing_message& outgoing, const base::error& why);
+    send_result handle_api_error(
+        bot_state& state, const outgoing_message& outgoing, const telegram_response& why);
+    send_result retry_or_fail(
+        bot_state& state, const outgoing_message& outgoing, std::string why, bool is_unsure);
+    void wait_for_telegram(bot_state& state);
+    async::task<void> probe_until_reachable(bot_state& state);
+    send_result handle_rate_limit(
+        bot_state& state, const outgoing_message& outgoing, std::chrono::milliseconds pause);
     void record_results(db::transaction& tx, const std::vector<send_result>& ended);
 
     async::executor executor_;

@@ -36,12 +36,12 @@ std::string language_of(const telegram_user& who, const identity& known)
     return texts::preferred_language(who.language_code).value_or(texts::user_locale().language);
 }
 
-new_message status_reply_for_update(const pending_update& u, const char* what, std::string text)
+new_message status_reply_for_update(const pending_update& pending, const char* what, std::string text)
 {
     new_message out;
-    out.bot = u.bot;
-    out.chat_id = u.chat_id;
-    out.key = "update/" + std::to_string(u.id) + "/" + what;
+    out.bot = pending.bot;
+    out.chat_id = pending.chat_id;
+    out.key = "update/" + std::to_string(pending.id) + "/" + what;
     out.content.html = escape_html(text);
     return out;
 }
@@ -55,8 +55,9 @@ struct dispatcher::identity_lookup
     identity found;
 };
 
-dispatcher::dispatcher(async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings s)
-    : ctx_(ctx), find_(find), settings_(std::move(s)),
+dispatcher::dispatcher(
+    async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings settings)
+    : ctx_(ctx), find_(find), settings_(std::move(settings)),
       people_(ex, updates_per_transaction,
           [this](std::vector<identity_lookup*> all) { return identify_senders(all); }),
       results_(ex, updates_per_transaction,
@@ -88,8 +89,8 @@ async::task<void> dispatcher::stop()
         co_await ctx_.db.transact(
             [this](db::transaction& tx) { release_update_claims(tx, settings_.instance); });
     }
-    catch (const base::dependency_down& e) {
-        log::info("could not release update claims; they will expire", {{"error", e.what()}});
+    catch (const base::dependency_down& error) {
+        log::info("could not release update claims; they will expire", {{"error", error.what()}});
     }
 }
 
@@ -203,8 +204,8 @@ async::task<bool> dispatcher::handle_update(claimed_update& one)
         outcome_counter("handled").increment();
         co_return true;
     }
-    catch (const base::dependency_down& e) {
-        why = e.what();
+    catch (const base::dependency_down& error) {
+        why = error.what();
         is_waiting_for_others = true;
     }
     catch (const std::exception& error) {
@@ -215,28 +216,28 @@ async::task<bool> dispatcher::handle_update(claimed_update& one)
 
 async::task<update_result> dispatcher::run_handler(claimed_update& one)
 {
-    const auto& u = one.parsed;
+    const auto& parsed = one.parsed;
     const auto name = one.row.bot;
     const auto chat = one.row.chat_id;
     update_result out;
     out.bot = name;
     out.chat_id = chat;
     out.update_id = one.row.id;
-    const auto* const b = find_bot(name);
-    switch (u.kind) {
+    const auto* const app = find_bot(name);
+    switch (parsed.kind) {
     case update_kind::blocked:
         out.writes.emplace_back([=](db::transaction& tx) { mark_chat_unreachable(tx, name, chat); });
-        co_return co_await run_without_reply(*b, u, std::move(out));
+        co_return co_await run_without_reply(*app, parsed, std::move(out));
     case update_kind::unblocked:
         out.writes.emplace_back([=](db::transaction& tx) { mark_chat_reachable(tx, name, chat); });
-        co_return co_await run_without_reply(*b, u, std::move(out));
+        co_return co_await run_without_reply(*app, parsed, std::move(out));
     case update_kind::chat_updated:
     case update_kind::join_requested:
     case update_kind::member_changed:
-        co_return co_await run_without_reply(*b, u, std::move(out));
+        co_return co_await run_without_reply(*app, parsed, std::move(out));
     case update_kind::chat_migrated:
         out.writes.emplace_back(
-            [=, to = u.migrated_to_chat_id](db::transaction& tx) { migrate_chat(tx, name, chat, to); });
+            [=, to = parsed.migrated_to_chat_id](db::transaction& tx) { migrate_chat(tx, name, chat, to); });
         co_return out;
     case update_kind::message:
     case update_kind::button_pressed:
@@ -249,30 +250,32 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
         co_return out;
     }
 
-    const bool goes_on = u.kind == update_kind::button_pressed || u.text.starts_with('/');
-    identity_lookup about{{name, u.from, chat, u.is_group && !goes_on}, {}};
+    const bool goes_on = parsed.kind == update_kind::button_pressed || parsed.text.starts_with('/');
+    identity_lookup about{{name, parsed.from, chat, parsed.is_group && !goes_on}, {}};
     co_await people_.add(&about);
-    const auto tr = localizer_for(u, about.found); // before about.found is moved from
-    update_context update{*b, u, std::move(about.found.account), std::move(about.found.prompt), tr, {}};
+    const auto tr = localizer_for(parsed, about.found); // before about.found is moved from
+    update_context update{
+        *app, parsed, std::move(about.found.account), std::move(about.found.prompt), tr, {}};
     // A button or a command ends the active prompt. The handler may start a new one.
     if (update.prompt && goes_on)
         out.writes.emplace_back([=](db::transaction& tx) { clear_prompt(tx, name, chat); });
-    if (u.kind == update_kind::message && goes_on)
+    if (parsed.kind == update_kind::message && goes_on)
         update.prompt.reset();
     const auto handler = find_(ctx_, update);
     if (handler == nullptr)
         co_return out;
     auto done = co_await handler(ctx_, update);
-    for (auto& s : done.replies) {
-        new_message m;
-        m.bot = name;
-        m.chat_id = chat;
-        m.key = s.key.empty() ? "update/" + std::to_string(u.id) + "/" + std::to_string(out.messages.size())
-                              : s.key;
-        m.content = std::move(s.content);
-        m.edits = s.edits;
-        encrypt_message_secret(m, ctx_.keys);
-        out.messages.push_back(std::move(m));
+    for (auto& reply : done.replies) {
+        new_message outgoing;
+        outgoing.bot = name;
+        outgoing.chat_id = chat;
+        outgoing.key = reply.key.empty()
+                           ? "update/" + std::to_string(parsed.id) + "/" + std::to_string(out.messages.size())
+                           : reply.key;
+        outgoing.content = std::move(reply.content);
+        outgoing.edits = reply.edits;
+        encrypt_message_secret(outgoing, ctx_.keys);
+        out.messages.push_back(std::move(outgoing));
     }
     for (auto& write : done.writes)
         out.writes.push_back(std::move(write));
@@ -281,9 +284,10 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
 
 // Adds the writes of the update's handler. Nobody is identified, and a reply would go to a whole channel, so
 // there is none.
-async::task<update_result> dispatcher::run_without_reply(const bot& app, const update& u, update_result out)
+async::task<update_result> dispatcher::run_without_reply(
+    const bot& app, const update& incoming, update_result out)
 {
-    update_context update{app, u, {}, {}, localizer_for(u, {}), {}};
+    update_context update{app, incoming, {}, {}, localizer_for(incoming, {}), {}};
     if (const auto handler = find_(ctx_, update)) {
         auto done = co_await handler(ctx_, update);
         for (auto& write : done.writes)
@@ -347,10 +351,10 @@ const bot* dispatcher::find_bot(const std::string& name) const
     return &*std::ranges::find(ctx_.bots, name, &bot::name);
 }
 
-texts::localizer dispatcher::localizer_for(const update& u, const identity& who) const
+texts::localizer dispatcher::localizer_for(const update& update, const identity& who) const
 {
     texts::user_locale to;
-    to.language = language_of(u.from, who);
+    to.language = language_of(update.from, who);
     if (who.account)
         to = who.account->locale;
     return {ctx_.texts, to};

@@ -48,7 +48,7 @@ class dispatcher final : public async::component
 public:
     using handler_lookup = update_handler (*)(const bot_context&, update_context&); // handler_for
 
-    dispatcher(async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings s);
+    dispatcher(async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings settings);
     ~dispatcher() override;
 
     std::string_view name() const override { return "turns"; }
@@ -72,13 +72,13 @@ private:
     async::task<void> handle_chat_updates(std::vector<claimed_update> all);
     async::task<bool> handle_update(claimed_update& one);
     async::task<update_result> run_handler(claimed_update& one);
-    async::task<update_result> run_without_reply(const bot& app, const update& u, update_result out);
+    async::task<update_result> run_without_reply(const bot& app, const update& incoming, update_result out);
     async::task<bool> handle_failure(
         const claimed_update& one, const std::string& why, bool is_waiting_for_others);
     async::task<void> commit_update_result(update_result done);
     async::task<void> identify_senders(std::vector<identity_lookup*> all);
     async::task<void> commit_batch(std::vector<const update_result*> all);
-    texts::localizer localizer_for(const update& u, const identity& who) const;
+    texts::localizer localizer_for(const update& update, const identity& who) const;
     const bot* find_bot(const std::string& name) const;
 
     bot_context& ctx_;

@@ -13,25 +13,27 @@ namespace {
 
 constexpr std::chrono::seconds callback_timeout{8};
 
-bool needs_handler(const update& u)
+bool needs_handler(const update& update)
 {
-    return u.kind != update_kind::other && u.kind != update_kind::checkout && u.chat_id != 0;
+    return update.kind != update_kind::other && update.kind != update_kind::checkout && update.chat_id != 0;
 }
 
-std::function<void(db::transaction&)> payment_side_effect(const std::string& bot, const update& u)
+std::function<void(db::transaction&)> payment_side_effect(const std::string& bot, const update& update)
 {
-    if (u.kind == update_kind::refunded)
-        return [charge = u.payment.charge_id](db::transaction& tx) { record_star_refund(tx, charge); };
-    const auto payment_id = base::parse_uuid(u.payment.payload);
-    if (u.kind == update_kind::subscription_cancelled && payment_id)
-        return [id = *payment_id, payer = u.from.id](
+    if (update.kind == update_kind::refunded)
+        return [charge = update.payment.charge_id](db::transaction& tx) { record_star_refund(tx, charge); };
+    const auto payment_id = base::parse_uuid(update.payment.payload);
+    if (update.kind == update_kind::subscription_cancelled && payment_id)
+        return [id = *payment_id, payer = update.from.id](
                    db::transaction& tx) { record_payer_cancellation(tx, id, payer); };
-    if (u.kind != update_kind::paid || !payment_id) // another program may sell through this bot
+    if (update.kind != update_kind::paid || !payment_id) // another program may sell through this bot
         return {};
-    const auto paid_at =
-        u.payment.paid_at > 0 ? base::time_point(std::chrono::seconds(u.payment.paid_at)) : base::now();
-    const star_payment p{u.payment.charge_id, bot, u.from.id, *payment_id, u.payment.amount, paid_at};
-    return [p](db::transaction& tx) { add_star_payment(tx, p); };
+    const auto paid_at = update.payment.paid_at > 0
+                             ? base::time_point(std::chrono::seconds(update.payment.paid_at))
+                             : base::now();
+    const star_payment payment{
+        update.payment.charge_id, bot, update.from.id, *payment_id, update.payment.amount, paid_at};
+    return [payment](db::transaction& tx) { add_star_payment(tx, payment); };
 }
 
 } // namespace
@@ -46,13 +48,15 @@ void update_intake::answer_urgent_queries(const std::string& bot, const std::vec
     static auto& received_count =
         metrics::get_counter("coursegate_telegram_updates_total", "Updates received from Telegram");
     received_count.increment(static_cast<double>(all.size()));
-    for (const auto& r : all)
-        if (r.parsed.kind == update_kind::button_pressed) {
-            auto body = [this, bot, id = r.parsed.query_id] { return answer_callback_query(bot, id); };
+    for (const auto& received : all)
+        if (received.parsed.kind == update_kind::button_pressed) {
+            auto body = [this, bot, id = received.parsed.query_id] { return answer_callback_query(bot, id); };
             calls_.spawn("answer callback query", std::move(body));
         }
-        else if (r.parsed.kind == update_kind::checkout) {
-            auto body = [this, bot, u = r.parsed] { return payments_.answer_pre_checkout_query(bot, u); };
+        else if (received.parsed.kind == update_kind::checkout) {
+            auto body = [this, bot, u = received.parsed] {
+                return payments_.answer_pre_checkout_query(bot, u);
+            };
             calls_.spawn("answer pre-checkout query", std::move(body));
         }
 }
@@ -84,11 +88,11 @@ void update_intake::dispatch_claimed(
     const std::string& bot, std::vector<received_update> all, const stored_updates& how)
 {
     std::vector<claimed_update> ours;
-    for (auto& r : all)
-        if (how.claimed.contains(r.parsed.id)) {
+    for (auto& received : all)
+        if (how.claimed.contains(received.parsed.id)) {
             claimed_update one;
-            one.row = {bot, r.parsed.id, r.parsed.chat_id, {}, 0, base::now()};
-            one.parsed = std::move(r.parsed);
+            one.row = {bot, received.parsed.id, received.parsed.chat_id, {}, 0, base::now()};
+            one.parsed = std::move(received.parsed);
             ours.push_back(std::move(one));
         }
     dispatcher_.dispatch(std::move(ours));

@@ -63,10 +63,10 @@ async::task<http::response> webhooks::handle_request(const std::string& bot, con
     try {
         all.push_back({parse_update(request.body), request.body});
     }
-    catch (const std::invalid_argument& e) {
+    catch (const std::invalid_argument& error) {
         // Answer 200 anyway: otherwise Telegram repeats the update for a day and holds back the chat's other
         // updates.
-        log::error("could not parse update", {{"bot", bot}, {"error", e.what()}});
+        log::error("could not parse update", {{"bot", bot}, {"error", error.what()}});
         co_return http::response::text(200, "");
     }
     intake_.answer_urgent_queries(bot, all);

@@ -18,19 +18,19 @@ constexpr int max_member_calls = 8;                     // at a time
 constexpr std::chrono::seconds member_call_deadline{8}; // shorter than the claim
 constexpr std::chrono::seconds membership_poll_interval{5};
 
-std::string step_parameters(const member_step& s)
+std::string step_parameters(const member_step& step)
 {
-    nlohmann::json out{{"chat_id", s.chat_id}};
-    if (s.telegram_id != 0)
-        out["user_id"] = s.telegram_id;
-    if (s.step == "banChatMember")
-        out["until_date"] = s.ban_until;
-    if (s.step == "unbanChatMember") // without it, Telegram removes a member
+    nlohmann::json out{{"chat_id", step.chat_id}};
+    if (step.telegram_id != 0)
+        out["user_id"] = step.telegram_id;
+    if (step.step == "banChatMember")
+        out["until_date"] = step.ban_until;
+    if (step.step == "unbanChatMember") // without it, Telegram removes a member
         out["only_if_banned"] = true;
-    if (s.step.ends_with("InviteLink"))
+    if (step.step.ends_with("InviteLink"))
         out["creates_join_request"] = true;
-    if (s.step == "editChatInviteLink") // changes nothing: Telegram has no other way to ask about a link
-        out["invite_link"] = s.invite_link;
+    if (step.step == "editChatInviteLink") // changes nothing: Telegram has no other way to ask about a link
+        out["invite_link"] = step.invite_link;
     return out.dump();
 }
 
@@ -87,10 +87,10 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
                 notify_member(tx, ctx_, s);
         return all;
     });
-    for (const auto& s : steps)
-        if (!s.step.starts_with("tell_")) {
+    for (const auto& step : steps)
+        if (!step.step.starts_with("tell_")) {
             ++running_;
-            calls_.spawn("channel membership call", [this, s] { return execute_step(s); });
+            calls_.spawn("channel membership call", [this, step] { return execute_step(step); });
         }
     if (!steps.empty())
         co_return std::chrono::seconds(0);
@@ -99,7 +99,7 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
         : 2 * membership_poll_interval; // the sweep wakes this loop sooner
 }
 
-async::task<void> membership_worker::execute_step(member_step s)
+async::task<void> membership_worker::execute_step(member_step step)
 {
     struct running_call // frees the call slot on every exit path
     {
@@ -111,19 +111,20 @@ async::task<void> membership_worker::execute_step(member_step s)
         }
     };
     const running_call guard{*this};
-    const auto api_result = co_await telegram_.call(s.bot, s.step, step_parameters(s), member_call_deadline);
+    const auto api_result =
+        co_await telegram_.call(step.bot, step.step, step_parameters(step), member_call_deadline);
     const auto call_result = parse_member_response(api_result);
     const auto* const outcome = call_result.result ? "done" : call_result.refusal ? "refused" : "unknown";
     metrics::get_counter("coursegate_telegram_member_calls_total",
-        "Telegram API calls for channel membership", {{"method", s.step}, {"outcome", outcome}})
+        "Telegram API calls for channel membership", {{"method", step.step}, {"outcome", outcome}})
         .increment();
     if (!call_result.result) {
         busy_until_ = std::chrono::steady_clock::now() + call_result.retry_after + membership_poll_interval;
         log::info("channel membership call failed",
-            {{"channel_id", s.channel_id}, {"method", s.step},
+            {{"channel_id", step.channel_id}, {"method", step.step},
                 {"error", api_result ? api_result->description : api_result.error().detail}});
     }
-    co_await ctx_.db.transact([&](db::transaction& tx) { record_member_step_result(tx, s, call_result); });
+    co_await ctx_.db.transact([&](db::transaction& tx) { record_member_step_result(tx, step, call_result); });
 }
 
 } // namespace coursegate::telegram_bot

@@ -36,7 +36,7 @@ public:
 private:
     async::task<std::chrono::microseconds> sweep_due_channels();
     async::task<std::chrono::microseconds> process_steps();
-    async::task<void> execute_step(member_step s);
+    async::task<void> execute_step(member_step step);
 
     bot_context& ctx_;
     telegram_client& telegram_;

@@ -30,11 +30,11 @@ async::task<nlohmann::json> read_own_channels(const site_context& ctx, const sit
         const site::page_translator tr(ctx.pages, who);
         nlohmann::json out{
             {"has_telegram", me && me->telegram_id != 0}, {"channels", nlohmann::json::array()}};
-        for (const auto& c : list_own_channels(tx, who.user_id)) {
-            auto& row = out["channels"].emplace_back(site::json_of(c));
+        for (const auto& channel : list_own_channels(tx, who.user_id)) {
+            auto& row = out["channels"].emplace_back(site::json_of(channel));
             if (is_page)
-                row.update({{"is_" + std::string(base::name_of(c.status)), true},
-                    {"ends", c.until ? tr.format_expiry(*c.until) : ""}});
+                row.update({{"is_" + std::string(base::name_of(channel.status)), true},
+                    {"ends", channel.until ? tr.format_expiry(*channel.until) : ""}});
         }
         return out;
     });
@@ -85,10 +85,11 @@ nlohmann::json members_json(db::transaction& tx, const site::visitor& who, const
     const auto links =
         with_links ? site::contact_links(tx, who, members, &listed_member::user_id, site::right::sales)
                    : site::contact_links();
-    const auto shape = [&](const listed_member& m) {
-        auto one = site::json_of(m);
+    const auto shape = [&](const listed_member& member) {
+        auto one = site::json_of(member);
         if (with_links)
-            links.add_to(one, m.user_id, m.name.empty() ? std::to_string(m.telegram_id) : m.name);
+            links.add_to(
+                one, member.user_id, member.name.empty() ? std::to_string(member.telegram_id) : member.name);
         return one;
     };
     const auto next = [&](const listed_member&) { return std::to_string(skipped + limit); };

@@ -46,13 +46,13 @@ std::string_view removal_reason_text(std::string_view loss)
 }
 
 events::notification_requested member_notification(
-    const member_step& s, const member_details& news, const std::optional<student>& who)
+    const member_step& step, const member_details& news, const std::optional<student>& who)
 {
     using texts::say;
     events::notification_requested notification;
     notification.deduplication_key = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
     notification.values = {{"channel", news.title}};
-    if (s.step == "tell_loss") {
+    if (step.step == "tell_loss") {
         notification.heading = say("You were removed from “{channel}”");
         notification.text = removal_reason_text(news.access_loss_cause);
     }
@@ -65,7 +65,7 @@ events::notification_requested member_notification(
                       "and I will approve your request right away.");
     }
     const auto shop = slices::find_page_by_role(slices::page_role::shop).path;
-    if (s.step == "tell_loss" && (news.access_loss_cause.empty() || news.access_loss_cause == "unlinked"))
+    if (step.step == "tell_loss" && (news.access_loss_cause.empty() || news.access_loss_cause == "unlinked"))
         notification.set_link("/channels", say("My channels"));
     else if (news.show_path)
         notification.set_link(*news.show_path, say("View event"));
@@ -80,54 +80,54 @@ events::notification_requested member_notification(
 
 } // namespace
 
-void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& s)
+void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& step)
 {
-    const auto news = load_member_details(tx, s);
-    if (s.step == "tell_loss" && news.access_loss_cause == "erased") // the user has requested erasure
+    const auto news = load_member_details(tx, step);
+    if (step.step == "tell_loss" && news.access_loss_cause == "erased") // the user has requested erasure
         return;
-    const auto who = find_student_by_telegram(tx, s.telegram_id);
-    auto n = member_notification(s, news, who);
-    if (who && s.step == "tell_loss") { // as a notification it goes by email where the bot can't write
+    const auto who = find_student_by_telegram(tx, step.telegram_id);
+    auto notification = member_notification(step, news, who);
+    if (who && step.step == "tell_loss") { // as a notification it goes by email where the bot can't write
         // Members have asked to join, so no limit applies. But an owner can also add people, so a block does.
         if (has_blocked_course(tx, who->user_id, news.course_id))
             return;
-        n.is_requested = true;
-        n.user_id = who->user_id;
+        notification.is_requested = true;
+        notification.user_id = who->user_id;
         if (news.course_id != 0)
-            n.course_id = news.course_id;
-        n.urgent = true;
-        save_notification_request(tx, n);
+            notification.course_id = news.course_id;
+        notification.urgent = true;
+        save_notification_request(tx, notification);
         return;
     }
     auto speaks = who ? who->locale : texts::user_locale();
     if (!who)
         speaks.language = texts::preferred_language(news.language_code).value_or(speaks.language);
     const texts::localizer tr(ctx.texts, speaks);
-    new_message m;
-    m.bot = s.bot;
-    m.chat_id = s.telegram_id;
-    m.key = n.deduplication_key;
-    m.content = notification_as_message(ctx, tr, n);
+    new_message outgoing;
+    outgoing.bot = step.bot;
+    outgoing.chat_id = step.telegram_id;
+    outgoing.key = notification.deduplication_key;
+    outgoing.content = notification_as_message(ctx, tr, notification);
     // A link, because it starts the bot: after a request alone, a bot may write for five minutes only.
-    const auto& b = *std::ranges::find(ctx.bots, s.bot, &bot::name);
+    const auto& b = *std::ranges::find(ctx.bots, step.bot, &bot::name);
     const auto linking =
         url_button(tr.text(texts::say("Link my account")), "https://t.me/" + b.username + "?start=link");
     if (!who)
-        m.content.rows.insert(m.content.rows.begin(), std::vector<button>{linking});
-    telegram_bot::enqueue_messages(tx, {m});
+        outgoing.content.rows.insert(outgoing.content.rows.begin(), std::vector<button>{linking});
+    telegram_bot::enqueue_messages(tx, {outgoing});
 }
 
 void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const base::uuid& user_id,
     std::optional<std::int64_t> course_id, message& to)
 {
     int added = 0;
-    for (const auto& c : list_own_channels(tx, user_id))
-        if (c.link && c.status == own_channel_status::not_member &&
-            course_id.value_or(c.course_id) == c.course_id && added++ < max_join_buttons)
+    for (const auto& channel : list_own_channels(tx, user_id))
+        if (channel.link && channel.status == own_channel_status::not_member &&
+            course_id.value_or(channel.course_id) == channel.course_id && added++ < max_join_buttons)
         {
             const auto label =
-                tr.text(texts::say("Join “{channel}”"), {{"channel", truncate_text(c.title, 40)}});
-            to.rows.insert(to.rows.begin(), std::vector<button>{url_button(label, *c.link)});
+                tr.text(texts::say("Join “{channel}”"), {{"channel", truncate_text(channel.title, 40)}});
+            to.rows.insert(to.rows.begin(), std::vector<button>{url_button(label, *channel.link)});
         }
 }
 
@@ -135,11 +135,11 @@ void add_join_instructions(db::transaction& tx, const bot_context& ctx, const te
     const events::notification_requested& notification, bool is_main_action, std::string& email)
 {
     std::string text;
-    for (const auto& c : list_own_channels(tx, notification.user_id))
-        if (c.status == own_channel_status::not_member &&
-            notification.course_id.value_or(c.course_id) == c.course_id)
+    for (const auto& channel : list_own_channels(tx, notification.user_id))
+        if (channel.status == own_channel_status::not_member &&
+            notification.course_id.value_or(channel.course_id) == channel.course_id)
             text += tr.text(texts::say("Your Telegram channel: “{channel}”."),
-                        {{"channel", prevent_autolinks(c.title)}}) +
+                        {{"channel", prevent_autolinks(channel.title)}}) +
                     "\n";
     if (text.empty())
         return;

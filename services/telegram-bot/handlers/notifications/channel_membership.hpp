@@ -14,7 +14,7 @@ namespace coursegate::telegram_bot {
 inline constexpr std::string_view removal_key_prefix = "channel/";
 
 // Says why a request waits ("tell_wait"), or why the person was removed ("tell_loss"), and how to get access.
-void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& s);
+void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& step);
 
 // Adds a button for each channel that the recipient has access to but has not joined; with `course_id`, only
 // for the channels of that course.

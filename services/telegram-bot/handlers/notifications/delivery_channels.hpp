@@ -30,9 +30,10 @@ private:
     bool by_mail_;
 };
 
-// Stores `n` for this person as a message of the bot that `n` names, or else as an email. Runs in the caller's
+// Stores `notification` for this person as a message of the bot that `notification` names, or else as an email. Runs in the caller's
 // transaction. `below` are further messages, which only Telegram gets; `keys` encrypt their QR codes.
-void enqueue_notification(db::transaction& tx, const subscriber& who, new_notification n, message by_telegram,
-    email_text by_mail, std::vector<message> below = {}, const base::keyring* keys = nullptr);
+void enqueue_notification(db::transaction& tx, const subscriber& who, new_notification notification,
+    message by_telegram, email_text by_mail, std::vector<message> below = {},
+    const base::keyring* keys = nullptr);
 
 } // namespace coursegate::telegram_bot

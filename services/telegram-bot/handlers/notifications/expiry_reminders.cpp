@@ -8,26 +8,27 @@ namespace coursegate::telegram_bot {
 namespace {
 
 void send_expiry_reminder(
-    db::transaction& tx, const bot_context& ctx, bool has_mail, const expiry_reminder& c)
+    db::transaction& tx, const bot_context& ctx, bool has_mail, const expiry_reminder& reminder)
 {
-    const auto who = load_subscriber(tx, c.user_id);
+    const auto who = load_subscriber(tx, reminder.user_id);
     const auto quiet = quiet_hours_of(who);
     if (!who.has_account || (quiet && quiet_until(*quiet, who.now)))
         return;
-    const auto bot = channel_selector(tx, ctx, who, has_mail).channel_for(c.course_id, c.has_telegram_failed);
+    const auto bot = channel_selector(tx, ctx, who, has_mail)
+                         .channel_for(reminder.course_id, reminder.has_telegram_failed);
     if (!bot || who.has_muted(events::topics::expiry))
-        return record_unreachable(tx, c);
+        return record_unreachable(tx, reminder);
     // An author can move the end again and again.
     const auto deduplication_key =
-        "closing/" + std::to_string(c.course_id) + "/" + base::to_iso8601(c.closes_at);
-    const auto admitted =
-        check_sender_limits(tx, {c.user_id, deduplication_key, c.course_id, unsolicited_kind::video});
+        "closing/" + std::to_string(reminder.course_id) + "/" + base::to_iso8601(reminder.closes_at);
+    const auto admitted = check_sender_limits(
+        tx, {reminder.user_id, deduplication_key, reminder.course_id, unsolicited_kind::video});
     if (!admitted.dropped.empty())
-        return record_unreachable(tx, c);
+        return record_unreachable(tx, reminder);
     const texts::localizer tr(ctx.texts, who.locale, who.now);
-    const expiring_course what{c.title, c.closes_at};
+    const expiring_course what{reminder.title, reminder.closes_at};
     new_notification notification;
-    notification.id = c.notification_id;
+    notification.id = reminder.notification_id;
     notification.bot = *bot;
     auto by_telegram = expiry_message(ctx, tr, what);
     auto by_mail = expiry_email(ctx, tr, what);

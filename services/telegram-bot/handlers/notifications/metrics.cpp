@@ -8,11 +8,11 @@ void record_metrics(const std::vector<notification_delays>& delivered)
 {
     // Up to a night of quiet hours.
     static const std::vector<double> buckets{1, 2, 3, 5, 10, 30, 60, 90, 300, 1800, 3600, 14400, 43200};
-    for (const auto& t : delivered) {
+    for (const auto& delivery : delivered) {
         auto& seconds = metrics::get_histogram("coursegate_notification_seconds",
             "Time from Boomstream confirmation to student notification, excluding backfill",
-            {{"channel", t.channel}}, buckets);
-        for (const auto& d : t.delays)
+            {{"channel", delivery.channel}}, buckets);
+        for (const auto& d : delivery.delays)
             seconds.observe(d);
     }
 }

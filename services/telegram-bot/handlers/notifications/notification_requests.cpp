@@ -19,14 +19,14 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-std::string validation_error_of(const texts::catalogue& texts, const events::notification_requested& e,
+std::string validation_error_of(const texts::catalogue& texts, const events::notification_requested& event,
     const std::string& member, const std::string& msgid)
 {
     if (!texts.has(msgid))
         return member + ": unknown translation key: " + msgid;
     for (const auto placeholder : texts::placeholders_in(msgid))
         if (const std::string name(placeholder);
-            !e.values.contains(name) && (name == "n" || !e.times.contains(name)))
+            !event.values.contains(name) && (name == "n" || !event.times.contains(name)))
             return "values." + name + ": is required by a placeholder in the " + member;
     return {};
 }
@@ -37,49 +37,51 @@ bool is_whole_number(const std::string& text)
     return text.size() <= 18 && text.find_first_not_of("0123456789") == text.npos;
 }
 
-std::string validation_error_of(const bot_context& ctx, const events::notification_requested& e)
+std::string validation_error_of(const bot_context& ctx, const events::notification_requested& event)
 {
-    if (const auto n = e.values.find("n"); n != e.values.end() && !is_whole_number(n->second))
+    if (const auto n = event.values.find("n"); n != event.values.end() && !is_whole_number(n->second))
         return "values.n: must be an integer";
-    if (const auto topic = e.effective_topic();
+    if (const auto topic = event.effective_topic();
         topic != events::topics::purchases && topic != events::topics::account &&
         std::ranges::count(slices::notification_topics(), topic, &slices::notification_topic::name) == 0)
         return "topic: no enabled service declares " + topic;
-    if (e.link.has_value() != e.button.has_value())
-        return e.link ? "button: is required when link is set" : "link: is required when button is set";
-    auto error = attachments_error(ctx, e);
+    if (event.link.has_value() != event.button.has_value())
+        return event.link ? "button: is required when link is set" : "link: is required when button is set";
+    auto error = attachments_error(ctx, event);
     if (error.empty())
-        error = validation_error_of(ctx.texts, e, "heading", e.heading);
+        error = validation_error_of(ctx.texts, event, "heading", event.heading);
     if (error.empty())
-        error = validation_error_of(ctx.texts, e, "text", e.text);
-    if (error.empty() && e.button)
-        error = validation_error_of(ctx.texts, e, "button", *e.button);
+        error = validation_error_of(ctx.texts, event, "text", event.text);
+    if (error.empty() && event.button)
+        error = validation_error_of(ctx.texts, event, "button", *event.button);
     return error;
 }
 
 // A receipt waits for the end of quiet hours, but cannot be turned off.
-bool overrides_channel_settings(const events::notification_requested& e)
+bool overrides_channel_settings(const events::notification_requested& event)
 {
-    return e.urgent || (e.effective_topic() == events::topics::purchases && e.is_requested.value_or(false));
+    return event.urgent ||
+           (event.effective_topic() == events::topics::purchases && event.is_requested.value_or(false));
 }
 
 // A support reply goes to the chat in which the question was asked. Otherwise Telegram comes first, as for all
 // notifications. If no enabled channel reaches the person, an urgent notification or a receipt also uses the channels
 // that they have switched off.
-std::optional<std::string> choose_channel(
-    db::transaction& tx, const bot_context& ctx, subscriber who, bool has_mail, const notification_request& n)
+std::optional<std::string> choose_channel(db::transaction& tx, const bot_context& ctx, subscriber who,
+    bool has_mail, const notification_request& request)
 {
-    if (const auto m = find_question_message(tx, n.event.deduplication_key);
-        m && m->is_answer && !n.has_telegram_failed && who.telegram_id != 0 &&
-        std::ranges::count(ctx.bots, m->bot, &bot::name) > 0)
-        return m->bot;
-    auto found =
-        channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.has_telegram_failed);
-    if (found || !overrides_channel_settings(n.event))
+    if (const auto question = find_question_message(tx, request.event.deduplication_key);
+        question && question->is_answer && !request.has_telegram_failed && who.telegram_id != 0 &&
+        std::ranges::count(ctx.bots, question->bot, &bot::name) > 0)
+        return question->bot;
+    auto found = channel_selector(tx, ctx, who, has_mail)
+                     .channel_for(request.event.course_id, request.has_telegram_failed);
+    if (found || !overrides_channel_settings(request.event))
         return found;
     who.by_telegram = true;
     who.by_email = who.has_email;
-    return channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.has_telegram_failed);
+    return channel_selector(tx, ctx, who, has_mail)
+        .channel_for(request.event.course_id, request.has_telegram_failed);
 }
 
 // A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).
@@ -97,49 +99,49 @@ void add_order_actions(db::transaction& tx, const bot_context& ctx, const texts:
 // Puts the text of a support question or reply below the notification's heading, with a button to write back in the
 // chat.
 void append_support_message(
-    const texts::localizer& tr, const question_message& m, message& by_telegram, email_text& by_mail)
+    const texts::localizer& tr, const question_message& question, message& by_telegram, email_text& by_mail)
 {
-    const auto asked = truncate_text(m.first_text, 200);
-    auto text = m.is_answer ? "<i>" + escape_html(asked) + "</i>\n\n" : std::string();
-    text += (m.writer.empty() ? "" : bold_title_html(m.writer) + "\n") +
-            (m.is_answer ? support_reply_html(m.text) : escape_html(m.text));
+    const auto asked = truncate_text(question.first_text, 200);
+    auto text = question.is_answer ? "<i>" + escape_html(asked) + "</i>\n\n" : std::string();
+    text += (question.writer.empty() ? "" : bold_title_html(question.writer) + "\n") +
+            (question.is_answer ? support_reply_html(question.text) : escape_html(question.text));
     const auto heading_end = by_telegram.html.find("\n\n");
-    if (m.is_answer) // in the chat, only the button continues the conversation
+    if (question.is_answer) // in the chat, only the button continues the conversation
         by_telegram.html.replace(heading_end, std::string::npos,
             "\n\n" +
                 translate_html(tr, texts::say("If anything is still unclear, tap “Send another message”.")));
     by_telegram.html.insert(heading_end, "\n\n" + text);
-    const auto reply = m.is_answer ? callback_button(tr.text(texts::say("Send another message")),
-                                         "ask_more_" + encode_short_uuid(m.question_id))
-                                   : callback_button(tr.text(texts::say("Reply here")),
-                                         "reply_" + encode_short_uuid(m.question_id));
+    const auto reply = question.is_answer ? callback_button(tr.text(texts::say("Send another message")),
+                                                "ask_more_" + encode_short_uuid(question.question_id))
+                                          : callback_button(tr.text(texts::say("Reply here")),
+                                                "reply_" + encode_short_uuid(question.question_id));
     by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{reply});
-    const auto signed_text = (m.writer.empty() ? "" : prevent_autolinks(m.writer) + ":\n") +
-                             (m.is_answer ? m.text : prevent_autolinks(m.text));
-    by_mail.text =
-        (m.is_answer ? "> " + prevent_autolinks(asked) + "\n\n" : "") + signed_text + "\n\n" + by_mail.text;
+    const auto signed_text = (question.writer.empty() ? "" : prevent_autolinks(question.writer) + ":\n") +
+                             (question.is_answer ? question.text : prevent_autolinks(question.text));
+    by_mail.text = (question.is_answer ? "> " + prevent_autolinks(asked) + "\n\n" : "") + signed_text +
+                   "\n\n" + by_mail.text;
 }
 
 void queue_requested_notification(db::transaction& tx, const bot_context& ctx, const subscriber& who,
-    const notification_request& n, const std::optional<unsolicited_notification>& unsolicited,
+    const notification_request& request, const std::optional<unsolicited_notification>& unsolicited,
     const std::string& bot, bool is_quiet)
 {
     const auto admitted = unsolicited ? check_sender_limits(tx, *unsolicited) : admission{};
     if (!admitted.dropped.empty()) {
-        drop_notification_request(tx, n.event, admitted.dropped);
+        drop_notification_request(tx, request.event, admitted.dropped);
         return;
     }
     const texts::localizer tr(ctx.texts, who.locale, who.now);
-    auto by_telegram = notification_as_message(ctx, tr, n.event);
-    auto by_mail = notification_as_email(ctx, tr, n.event);
-    if (const auto m = find_question_message(tx, n.event.deduplication_key)) {
+    auto by_telegram = notification_as_message(ctx, tr, request.event);
+    auto by_mail = notification_as_email(ctx, tr, request.event);
+    if (const auto m = find_question_message(tx, request.event.deduplication_key)) {
         append_support_message(tr, *m, by_telegram, by_mail);
         by_telegram.is_silent = is_quiet;
     }
     for (const auto add_buttons : ctx.hooks.on_notification)
-        add_buttons(tr, n.event.deduplication_key, by_telegram);
+        add_buttons(tr, request.event.deduplication_key, by_telegram);
     const auto offered =
-        choose_opt_out(n.event.effective_topic(), admitted.token.has_value(), admitted.is_student);
+        choose_opt_out(request.event.effective_topic(), admitted.token.has_value(), admitted.is_student);
     if (offered == opt_out::settings) // an email has the link in its footer
         by_telegram.html += "\n\n" + translate_html(tr, texts::say("Notification settings: /notify"));
     else if (offered == opt_out::block_sender)
@@ -147,26 +149,26 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     new_notification notification;
     notification.id = base::new_uuid();
     notification.bot = bot;
-    notification.is_urgent = overrides_channel_settings(n.event);
-    notification.until = n.event.until;
-    if (n.event.order_id)
-        add_order_actions(tx, ctx, tr, n.event, by_telegram, by_mail);
-    if (n.event.deduplication_key.starts_with(removal_key_prefix)) // access often ends at midnight
+    notification.is_urgent = overrides_channel_settings(request.event);
+    notification.until = request.event.until;
+    if (request.event.order_id)
+        add_order_actions(tx, ctx, tr, request.event, by_telegram, by_mail);
+    if (request.event.deduplication_key.starts_with(removal_key_prefix)) // access often ends at midnight
         by_telegram.is_silent = is_quiet;
-    auto qr_images = attach_to_message(ctx, tr, n.event, by_telegram);
+    auto qr_images = attach_to_message(ctx, tr, request.event, by_telegram);
     enqueue_notification(
         tx, who, notification, std::move(by_telegram), std::move(by_mail), std::move(qr_images), ctx.keys);
-    link_request_to_notification(tx, n.event, notification.id);
+    link_request_to_notification(tx, request.event, notification.id);
 }
 
 } // namespace
 
 async::task<events::verdict> on_notification_requested::operator()(
-    const events::notification_requested& e, events::message_context&) const
+    const events::notification_requested& event, events::message_context&) const
 {
-    if (auto error = validation_error_of(ctx, e); !error.empty())
+    if (auto error = validation_error_of(ctx, event); !error.empty())
         co_return events::verdict::dead_letter(std::move(error));
-    co_await ctx.db.transact([&](db::transaction& tx) { save_notification_request(tx, e); });
+    co_await ctx.db.transact([&](db::transaction& tx) { save_notification_request(tx, event); });
     co_return events::verdict::ack();
 }
 
@@ -174,22 +176,22 @@ bool send_requested_notifications(
     db::transaction& tx, const bot_context& ctx, const subscriber& who, bool has_mail, bool is_quiet)
 {
     bool some_wait = false;
-    for (auto& n : list_pending_requests(tx, who.user_id)) {
-        const auto unsolicited = as_unsolicited(tx, n.event);
+    for (auto& request : list_pending_requests(tx, who.user_id)) {
+        const auto unsolicited = as_unsolicited(tx, request.event);
         if (unsolicited) // an author cannot override the recipient's quiet hours and opt-outs
-            n.event.urgent = false;
+            request.event.urgent = false;
         if (!who.has_account)
-            drop_notification_request(tx, n.event, "account not found");
-        else if (who.has_muted(n.event.effective_topic()))
-            drop_notification_request(tx, n.event, "topic is turned off");
-        else if (n.event.until && *n.event.until <= who.now)
-            drop_notification_request(tx, n.event, "notification expired");
-        else if (is_quiet && !n.event.urgent)
+            drop_notification_request(tx, request.event, "account not found");
+        else if (who.has_muted(request.event.effective_topic()))
+            drop_notification_request(tx, request.event, "topic is turned off");
+        else if (request.event.until && *request.event.until <= who.now)
+            drop_notification_request(tx, request.event, "notification expired");
+        else if (is_quiet && !request.event.urgent)
             some_wait = true;
-        else if (const auto bot = choose_channel(tx, ctx, who, has_mail, n))
-            queue_requested_notification(tx, ctx, who, n, unsolicited, *bot, is_quiet);
+        else if (const auto bot = choose_channel(tx, ctx, who, has_mail, request))
+            queue_requested_notification(tx, ctx, who, request, unsolicited, *bot, is_quiet);
         else
-            drop_notification_request(tx, n.event, "recipient is unreachable");
+            drop_notification_request(tx, request.event, "recipient is unreachable");
     }
     return some_wait;
 }

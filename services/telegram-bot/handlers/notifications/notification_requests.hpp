@@ -18,7 +18,7 @@ struct on_notification_requested
     bot_context& ctx;
 
     async::task<events::verdict> operator()(
-        const events::notification_requested& e, events::message_context& context) const;
+        const events::notification_requested& event, events::message_context& context) const;
 };
 
 // Creates all waiting notifications for this person, whose subscriber row the caller has locked. In quiet hours it

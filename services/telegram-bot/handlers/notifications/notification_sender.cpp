@@ -31,18 +31,18 @@ struct on_grant_issued
 {
     bot_context& ctx;
 
-    async::task<events::verdict> operator()(const events::grant_issued& e, events::message_context&) const
+    async::task<events::verdict> operator()(const events::grant_issued& event, events::message_context&) const
     {
-        new_unlock o;
-        o.user_id = e.user_id;
-        o.course_id = e.course_id;
-        o.lesson_id = e.lesson_id;
-        o.is_backfill = e.priority == "backfill";
-        o.confirmed_at = e.confirmed_at;
-        o.is_bulk = !e.seen_at && e.cause != "manual";
+        new_unlock unlock;
+        unlock.user_id = event.user_id;
+        unlock.course_id = event.course_id;
+        unlock.lesson_id = event.lesson_id;
+        unlock.is_backfill = event.priority == "backfill";
+        unlock.confirmed_at = event.confirmed_at;
+        unlock.is_bulk = !event.seen_at && event.cause != "manual";
         co_await ctx.db.transact([&](db::transaction& tx) {
-            if (!is_unlocked_by_purchase(tx, e))
-                record_unlock(tx, o);
+            if (!is_unlocked_by_purchase(tx, event))
+                record_unlock(tx, unlock);
         });
         co_return events::verdict::ack();
     }
@@ -52,12 +52,14 @@ struct on_lesson_passed
 {
     bot_context& ctx;
 
-    async::task<events::verdict> operator()(const events::lesson_passed& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::lesson_passed& event, events::message_context&) const
     {
-        if (e.backfill) // backfill causes no notification
+        if (event.backfill) // backfill causes no notification
             co_return events::verdict::ack();
-        co_await ctx.db.transact(
-            [&](db::transaction& tx) { notify_if_course_completed(tx, e.course_id, e.stepik_user_id); });
+        co_await ctx.db.transact([&](db::transaction& tx) {
+            notify_if_course_completed(tx, event.course_id, event.stepik_user_id);
+        });
         co_return events::verdict::ack();
     }
 };
@@ -78,8 +80,9 @@ void subscribe_notifications(events::subscriptions& subs, bot_context& ctx)
 
 struct notification_sender::impl
 {
-    impl(async::executor ex, bot_context& t, std::optional<mail::settings> m)
-        : ctx(t), has_mail(m.has_value()), emails(ex, t.db, std::move(m), email_queue_hooks(t)), loops(ex)
+    impl(async::executor ex, bot_context& context, std::optional<mail::settings> mail_settings)
+        : ctx(context), has_mail(mail_settings.has_value()),
+          emails(ex, context.db, std::move(mail_settings), email_queue_hooks(context)), loops(ex)
     {
         const auto& notify_loop = loops.add("telling", [this] { return notify_due_students(); });
         ctx.db.on_commit(unlocks_topic, notify_loop.waker());

@@ -35,17 +35,17 @@ std::vector<std::string> unlock_headlines(const texts::localizer& tr, const unlo
     else if (!what.videos.empty())
         out.push_back(tr.plural(say("{n} new video unlocked"), say("{n} new videos unlocked"),
             static_cast<std::int64_t>(what.videos.size())));
-    for (const auto& c : what.courses)
+    for (const auto& course : what.courses)
         out.push_back(tr.plural(say("{n} video in “{course}” is unlocked for you"),
-            say("{n} videos in “{course}” are unlocked for you"), c.videos,
-            {{"course", sanitize_title(c.title, 100)}}));
+            say("{n} videos in “{course}” are unlocked for you"), course.videos,
+            {{"course", sanitize_title(course.title, 100)}}));
     return out;
 }
 
-std::string more_lessons_text(const texts::localizer& tr, std::size_t n)
+std::string more_lessons_text(const texts::localizer& tr, std::size_t count)
 {
     return tr.plural(
-        say("… and {n} more lesson"), say("… and {n} more lessons"), static_cast<std::int64_t>(n));
+        say("… and {n} more lesson"), say("… and {n} more lessons"), static_cast<std::int64_t>(count));
 }
 
 // The announced video that the notification plays. There must be one.
@@ -121,9 +121,9 @@ message unlock_message(const bot_context& ctx, const texts::localizer& tr, const
             out.html += "\n" + escape_html(more_lessons_text(tr, what.videos.size() - max_titles_in_chat));
     }
 
-    const auto add_play_button = [&](const unlocked_video& v, const std::string& label) {
-        const bool names_course = v.path.find('?') != std::string::npos;
-        out.rows.push_back({play_button(ctx, v.course_id, v.lesson_id, names_course, "▶️ " + label)});
+    const auto add_play_button = [&](const unlocked_video& video, const std::string& label) {
+        const bool names_course = video.path.find('?') != std::string::npos;
+        out.rows.push_back({play_button(ctx, video.course_id, video.lesson_id, names_course, "▶️ " + label)});
     };
     if (const auto label = older_video_label(tr, what); !label.empty())
         add_play_button(*what.next, label);

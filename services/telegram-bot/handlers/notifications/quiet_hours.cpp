@@ -26,28 +26,29 @@ base::time_point local_to_time_point(
 
 } // namespace
 
-std::optional<base::time_point> quiet_until(const quiet_hours& q, base::time_point now)
+std::optional<base::time_point> quiet_until(const quiet_hours& hours, base::time_point now)
 {
-    const auto zone = load_zone_or_utc(q.time_zone);
+    const auto zone = load_zone_or_utc(hours.time_zone);
     const auto wall = cctz::convert(now, zone);
     const std::chrono::minutes clock{wall.hour() * 60 + wall.minute()};
-    const bool over_midnight = q.to < q.from;
-    const bool is_quiet = over_midnight ? clock >= q.from || clock < q.to : clock >= q.from && clock < q.to;
+    const bool over_midnight = hours.to < hours.from;
+    const bool is_quiet =
+        over_midnight ? clock >= hours.from || clock < hours.to : clock >= hours.from && clock < hours.to;
     if (!is_quiet)
         return std::nullopt;
-    const auto day = cctz::civil_day(wall) + (clock >= q.to ? 1 : 0);
-    return local_to_time_point(day, q.to, zone);
+    const auto day = cctz::civil_day(wall) + (clock >= hours.to ? 1 : 0);
+    return local_to_time_point(day, hours.to, zone);
 }
 
-quiet_time next_quiet_time(const quiet_hours& q, base::time_point now)
+quiet_time next_quiet_time(const quiet_hours& hours, base::time_point now)
 {
-    const auto zone = load_zone_or_utc(q.time_zone);
+    const auto zone = load_zone_or_utc(hours.time_zone);
     const cctz::civil_day today(cctz::convert(now, zone));
     quiet_time out;
-    out.from = local_to_time_point(today, q.from, zone);
+    out.from = local_to_time_point(today, hours.from, zone);
     if (out.from <= now)
-        out.from = local_to_time_point(today + 1, q.from, zone);
-    out.until = quiet_until(q, out.from).value_or(out.from);
+        out.from = local_to_time_point(today + 1, hours.from, zone);
+    out.until = quiet_until(hours, out.from).value_or(out.from);
     return out;
 }
 

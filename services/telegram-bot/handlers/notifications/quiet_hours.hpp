@@ -18,7 +18,7 @@ struct quiet_hours
 
 // The end of the quiet hours if `now` lies in them; otherwise nullopt. The result is later than `now` even
 // when the clocks change.
-std::optional<base::time_point> quiet_until(const quiet_hours& q, base::time_point now);
+std::optional<base::time_point> quiet_until(const quiet_hours& hours, base::time_point now);
 
 // The next quiet hours that begin after `now`, which must be outside quiet hours.
 struct quiet_time
@@ -26,7 +26,7 @@ struct quiet_time
     base::time_point from{};
     base::time_point until{};
 };
-quiet_time next_quiet_time(const quiet_hours& q, base::time_point now);
+quiet_time next_quiet_time(const quiet_hours& hours, base::time_point now);
 
 // The local time in that zone: "08:05".
 std::string format_local_time(const std::string& time_zone, base::time_point now);

@@ -17,29 +17,31 @@ void queue_sign_in_alerts(db::transaction& tx, const bot_context& ctx)
     std::vector<std::string> names;
     for (const auto& b : ctx.bots)
         names.push_back(b.name);
-    for (const auto& n : list_pending_sign_in_alerts(tx, names)) {
-        const auto reach = bots_reaching_user(tx, names, n.telegram_id);
+    for (const auto& alert : list_pending_sign_in_alerts(tx, names)) {
+        const auto reach = bots_reaching_user(tx, names, alert.telegram_id);
         if (reach.empty())
             continue;
-        const texts::localizer tr(ctx.texts, {n.language, "UTC"});
-        new_message m;
-        m.bot = reach.front();
-        m.chat_id = n.telegram_id;
-        m.key = n.key;
-        m.priority = message_priority::notification;
-        m.content.html = "🔑 " + tr.text(say("The sign-in methods for your account have changed:")) + "\n";
-        for (const auto& change : n.changes) {
+        const texts::localizer tr(ctx.texts, {alert.language, "UTC"});
+        new_message outgoing;
+        outgoing.bot = reach.front();
+        outgoing.chat_id = alert.telegram_id;
+        outgoing.key = alert.key;
+        outgoing.priority = message_priority::notification;
+        outgoing.content.html =
+            "🔑 " + tr.text(say("The sign-in methods for your account have changed:")) + "\n";
+        for (const auto& change : alert.changes) {
             const texts::values values(change.values.begin(), change.values.end());
-            m.content.html += "\n• " + escape_truncated(tr.text(change.text, values));
+            outgoing.content.html += "\n• " + escape_truncated(tr.text(change.text, values));
         }
-        m.content.html +=
+        outgoing.content.html +=
             "\n\n" +
             tr.text(
                 say("If this was you, no action is needed. If not, open your profile and remove any sign-in "
                     "methods you do not recognize."));
         if (!ctx.site.empty())
-            m.content.rows.push_back({{tr.text(say("Profile")), button::kind::link, ctx.site + "/profile"}});
-        telegram_bot::enqueue_messages(tx, {m});
+            outgoing.content.rows.push_back(
+                {{tr.text(say("Profile")), button::kind::link, ctx.site + "/profile"}});
+        telegram_bot::enqueue_messages(tx, {outgoing});
     }
 }
 

@@ -23,12 +23,12 @@ void notify_sign_in_link(
     if (reach.empty())
         return;
     const texts::localizer tr(ctx.texts, who.locale);
-    new_message m;
-    m.bot = reach.front();
-    m.chat_id = who.telegram_id;
-    m.key = "link_given/" + event;
-    m.priority = message_priority::notification;
-    m.content.html =
+    new_message outgoing;
+    outgoing.bot = reach.front();
+    outgoing.chat_id = who.telegram_id;
+    outgoing.key = "link_given/" + event;
+    outgoing.priority = message_priority::notification;
+    outgoing.content.html =
         "🔑 " +
         tr.text(
             say("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
@@ -36,17 +36,19 @@ void notify_sign_in_link(
         "\n\n" +
         tr.text(say("If you did not, sign out of all devices in your profile and contact the course team."));
     if (!ctx.site.empty())
-        m.content.rows.push_back({{tr.text(say("Profile")), button::kind::link, ctx.site + "/profile"}});
-    telegram_bot::enqueue_messages(tx, {m});
+        outgoing.content.rows.push_back(
+            {{tr.text(say("Profile")), button::kind::link, ctx.site + "/profile"}});
+    telegram_bot::enqueue_messages(tx, {outgoing});
 }
 
 } // namespace
 
 async::task<events::verdict> on_sign_in_link_issued::operator()(
-    const events::sign_in_link_issued& e, events::message_context& context) const
+    const events::sign_in_link_issued& event, events::message_context& context) const
 {
-    const auto event = context.message_id();
-    co_await ctx.db.transact([&](db::transaction& tx) { notify_sign_in_link(tx, ctx, e.user_id, event); });
+    const auto message_id = context.message_id();
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { notify_sign_in_link(tx, ctx, event.user_id, message_id); });
     co_return events::verdict::ack();
 }
 

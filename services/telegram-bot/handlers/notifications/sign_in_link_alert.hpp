@@ -15,7 +15,7 @@ struct on_sign_in_link_issued
     bot_context& ctx;
 
     async::task<events::verdict> operator()(
-        const events::sign_in_link_issued& e, events::message_context& context) const;
+        const events::sign_in_link_issued& event, events::message_context& context) const;
 };
 
 } // namespace coursegate::telegram_bot

@@ -57,28 +57,29 @@ bool is_unlocked_by_date(const courses::access_trail& trail)
 }
 
 std::string_view suppression_reason(
-    const courses::student_snapshot& snapshot, const courses::student_course& c)
+    const courses::student_snapshot& snapshot, const courses::student_course& course)
 {
-    if (c.closure)
+    if (course.closure)
         return "the course is closed for the student";
-    if (courses::access_expired_at(c, snapshot.now))
+    if (courses::access_expired_at(course, snapshot.now))
         return "access has ended";
-    return c.enrollment && c.enrollment->left_at && c.entitlements.empty() ? "the student has left the course"
-                                                                           : "";
+    return course.enrollment && course.enrollment->left_at && course.entitlements.empty()
+               ? "the student has left the course"
+               : "";
 }
 
 course_snapshots snapshot_courses(const courses::student_snapshot& snapshot)
 {
     course_snapshots out;
-    for (const auto& c : snapshot.courses) {
-        auto& course = out[c.course.id];
-        course.title = c.course.name();
-        course.is_on_site = c.last_check.has_value();
-        course.suppressed_because = suppression_reason(snapshot, c);
+    for (const auto& student_course : snapshot.courses) {
+        auto& course = out[student_course.course.id];
+        course.title = student_course.course.name();
+        course.is_on_site = student_course.last_check.has_value();
+        course.suppressed_because = suppression_reason(snapshot, student_course);
         base::time_point last_pass{};
         bool is_finished = true;
-        courses::next_action_chooser chooser(c, snapshot.now);
-        courses::for_each_lesson(snapshot, c, [&](const courses::visible_lesson& lesson) {
+        courses::next_action_chooser chooser(student_course, snapshot.now);
+        courses::for_each_lesson(snapshot, student_course, [&](const courses::visible_lesson& lesson) {
             chooser.add(lesson);
             course.open += lesson.seen == courses::display_state::open ? 1 : 0;
             course.has_pending = course.has_pending || lesson.seen == courses::display_state::unlocking;
@@ -98,10 +99,10 @@ course_snapshots snapshot_courses(const courses::student_snapshot& snapshot)
             now.is_pending = lesson.seen == courses::display_state::unlocking;
             now.is_unlocked_by_date = is_unlocked_by_date(lesson.trail);
             now.position = course.lessons.size();
-            now.video = {
-                c.course.id, id, lesson.trail.lesson.name(), "/lessons/" + std::to_string(id), course.title};
+            now.video = {student_course.course.id, id, lesson.trail.lesson.name(),
+                "/lessons/" + std::to_string(id), course.title};
             if (in_courses > 1) // the link must name the course
-                now.video.path += "?course=" + std::to_string(c.course.id);
+                now.video.path += "?course=" + std::to_string(student_course.course.id);
             course.lessons.emplace(id, std::move(now));
         });
         course.next_video = chooser.current_video();
@@ -111,34 +112,34 @@ course_snapshots snapshot_courses(const courses::student_snapshot& snapshot)
     return out;
 }
 
-void refresh_unlock_status(lesson_unlock& o, const course_snapshots& now)
+void refresh_unlock_status(lesson_unlock& unlock, const course_snapshots& now)
 {
-    const auto course = now.find(o.course_id);
+    const auto course = now.find(unlock.course_id);
     if (course == now.end()) {
-        o.status = lesson_unlock::lesson_status::pending;
+        unlock.status = lesson_unlock::lesson_status::pending;
         return;
     }
-    o.course_has_pending = course->second.has_pending;
-    const auto lesson = course->second.lessons.find(o.lesson_id);
-    o.status =
+    unlock.course_has_pending = course->second.has_pending;
+    const auto lesson = course->second.lessons.find(unlock.lesson_id);
+    unlock.status =
         lesson == course->second.lessons.end() ? lesson_unlock::lesson_status::pending : lesson->second.at;
 }
 
 unlock_summary summarize_unlocks(std::vector<lesson_unlock> all, const course_snapshots& now)
 {
-    const auto position_of = [&](const lesson_unlock& o) {
-        return std::pair(o.course_id, now.at(o.course_id).lessons.at(o.lesson_id).position);
+    const auto position_of = [&](const lesson_unlock& unlock) {
+        return std::pair(unlock.course_id, now.at(unlock.course_id).lessons.at(unlock.lesson_id).position);
     };
     std::sort(all.begin(), all.end(),
         [&](const lesson_unlock& a, const lesson_unlock& b) { return position_of(a) < position_of(b); });
     unlock_summary out;
     std::int64_t summed_up = 0;
-    for (const auto& o : all) {
-        const auto& course = now.at(o.course_id);
-        if (!o.is_backfill)
-            out.videos.push_back(course.lessons.at(o.lesson_id).video);
-        else if (summed_up != o.course_id) {
-            summed_up = o.course_id;
+    for (const auto& unlock : all) {
+        const auto& course = now.at(unlock.course_id);
+        if (!unlock.is_backfill)
+            out.videos.push_back(course.lessons.at(unlock.lesson_id).video);
+        else if (summed_up != unlock.course_id) {
+            summed_up = unlock.course_id;
             out.courses.push_back({course.title, course.open});
         }
     }
@@ -157,20 +158,21 @@ std::optional<base::uuid> filter_unsolicited(
 {
     std::map<std::int64_t, admission> by_course;
     std::optional<base::uuid> token;
-    for (const auto& o : all) {
-        if (!by_course.contains(o.course_id)) {
+    for (const auto& unlock : all) {
+        if (!by_course.contains(unlock.course_id)) {
             const auto deduplication_key =
-                "opened/" + std::to_string(o.course_id) + "/" + std::to_string(o.lesson_id);
-            by_course[o.course_id] = check_sender_limits(
-                tx, {who.user_id, deduplication_key, o.course_id, unsolicited_kind::video});
+                "opened/" + std::to_string(unlock.course_id) + "/" + std::to_string(unlock.lesson_id);
+            by_course[unlock.course_id] = check_sender_limits(
+                tx, {who.user_id, deduplication_key, unlock.course_id, unsolicited_kind::video});
         }
-        const auto& admitted = by_course.at(o.course_id);
+        const auto& admitted = by_course.at(unlock.course_id);
         if (!admitted.dropped.empty())
-            drop_unlock(tx, who.user_id, o, admitted.dropped);
+            drop_unlock(tx, who.user_id, unlock, admitted.dropped);
         else if (!token)
             token = admitted.token;
     }
-    std::erase_if(all, [&](const lesson_unlock& o) { return !by_course.at(o.course_id).dropped.empty(); });
+    std::erase_if(
+        all, [&](const lesson_unlock& unlock) { return !by_course.at(unlock.course_id).dropped.empty(); });
     return token;
 }
 
@@ -186,8 +188,8 @@ void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, cons
     notification.id = base::new_uuid();
     notification.bot = bot;
     notification.unlocks = all;
-    notification.is_bulk = std::ranges::all_of(all, [&](const lesson_unlock& o) {
-        return now.at(o.course_id).lessons.at(o.lesson_id).is_unlocked_by_date;
+    notification.is_bulk = std::ranges::all_of(all, [&](const lesson_unlock& unlock) {
+        return now.at(unlock.course_id).lessons.at(unlock.lesson_id).is_unlocked_by_date;
     });
     auto by_telegram = unlock_message(ctx, tr, what);
     auto by_mail = unlock_email(ctx, tr, what);
@@ -207,12 +209,12 @@ bool hold_back_email(db::transaction& tx, const subscriber& who, const course_sn
     if (by_email == by_channel.end())
         return false;
     auto& unlocks = by_email->second;
-    for (const auto& o : unlocks)
-        if (o.is_played)
-            drop_unlock(tx, who.user_id, o, "the student has opened the video");
-    std::erase_if(unlocks, [](const lesson_unlock& o) { return o.is_played; });
-    const auto waiting = std::erase_if(unlocks, [&](const lesson_unlock& o) {
-        return now.at(o.course_id).is_on_site && who.now < o.enqueued_at + email_delay;
+    for (const auto& unlock : unlocks)
+        if (unlock.is_played)
+            drop_unlock(tx, who.user_id, unlock, "the student has opened the video");
+    std::erase_if(unlocks, [](const lesson_unlock& unlock) { return unlock.is_played; });
+    const auto waiting = std::erase_if(unlocks, [&](const lesson_unlock& unlock) {
+        return now.at(unlock.course_id).is_on_site && who.now < unlock.enqueued_at + email_delay;
     });
     if (unlocks.empty())
         by_channel.erase(by_email);
@@ -231,8 +233,9 @@ std::optional<base::uuid> notify_next_student(
     taken = who->user_id;
     auto waiting = list_pending_unlocks(tx, who->user_id);
     if (!who->has_account || who->has_muted(events::topics::lessons))
-        for (const auto& o : std::exchange(waiting, {}))
-            drop_unlock(tx, who->user_id, o, who->has_account ? "topic is turned off" : "account not found");
+        for (const auto& unlock : std::exchange(waiting, {}))
+            drop_unlock(
+                tx, who->user_id, unlock, who->has_account ? "topic is turned off" : "account not found");
     const auto quiet = quiet_hours_of(*who);
     const auto until = quiet ? quiet_until(*quiet, who->now) : std::nullopt;
     const bool more_wanted = send_requested_notifications(tx, ctx, *who, has_mail, until.has_value());
@@ -242,21 +245,21 @@ std::optional<base::uuid> notify_next_student(
     }
     if (until) {
         const bool is_urgent = std::any_of(
-            waiting.begin(), waiting.end(), [](const lesson_unlock& o) { return !o.is_backfill; });
+            waiting.begin(), waiting.end(), [](const lesson_unlock& unlock) { return !unlock.is_backfill; });
         schedule_subscriber(tx, who->user_id, until, is_urgent, false);
         return taken;
     }
 
     const auto now = snapshot_courses(courses::read_student_snapshot(tx, who->user_id));
-    std::erase_if(waiting, [&](const lesson_unlock& o) {
-        const auto course = now.find(o.course_id);
+    std::erase_if(waiting, [&](const lesson_unlock& unlock) {
+        const auto course = now.find(unlock.course_id);
         const bool is_silent = course != now.end() && !course->second.suppressed_because.empty();
         if (is_silent)
-            drop_unlock(tx, who->user_id, o, std::string(course->second.suppressed_because));
+            drop_unlock(tx, who->user_id, unlock, std::string(course->second.suppressed_because));
         return is_silent;
     });
-    for (auto& o : waiting)
-        refresh_unlock_status(o, now);
+    for (auto& unlock : waiting)
+        refresh_unlock_status(unlock, now);
     auto decided = plan_notifications(waiting, who->notified_at, who->now);
     for (const auto& [what, why] : decided.drops)
         drop_unlock(tx, who->user_id, what, why);
@@ -264,11 +267,12 @@ std::optional<base::uuid> notify_next_student(
     std::map<std::string, std::vector<lesson_unlock>> by_channel;
     if (!decided.to_notify.empty()) {
         const channel_selector channels_of_student(tx, ctx, *who, has_mail);
-        for (const auto& o : decided.to_notify)
-            if (const auto channel = channels_of_student.channel_for(o.course_id, o.has_telegram_failed))
-                by_channel[*channel].push_back(o);
+        for (const auto& unlock : decided.to_notify)
+            if (const auto channel =
+                    channels_of_student.channel_for(unlock.course_id, unlock.has_telegram_failed))
+                by_channel[*channel].push_back(unlock);
             else
-                drop_unlock(tx, who->user_id, o, "student is unreachable");
+                drop_unlock(tx, who->user_id, unlock, "student is unreachable");
     }
     if (hold_back_email(tx, *who, now, by_channel))
         decided.next_check =
@@ -277,9 +281,11 @@ std::optional<base::uuid> notify_next_student(
         queue_unlock_notification(tx, ctx, *who, bot, all, now);
     schedule_subscriber(tx, who->user_id, decided.next_check, decided.is_urgent, !by_channel.empty());
     // Last, because this wakes the subscriber again.
-    for (const auto& o : decided.to_notify)
-        if (const auto& course = now.at(o.course_id); !o.is_backfill && course.finished_by == o.lesson_id)
-            save_notification_request(tx, completion_notification(who->user_id, o.course_id, course.title));
+    for (const auto& unlock : decided.to_notify)
+        if (const auto& course = now.at(unlock.course_id);
+            !unlock.is_backfill && course.finished_by == unlock.lesson_id)
+            save_notification_request(
+                tx, completion_notification(who->user_id, unlock.course_id, course.title));
     return taken;
 }
 

@@ -86,11 +86,11 @@ button check_status_button(const texts::localizer& localizer, const base::uuid& 
 response prompt_student_message(const update_context& update, nlohmann::json known, std::string reason)
 {
     known["reason"] = std::move(reason);
-    message m;
-    m.html = update.tr.text(say("Enter a short message for the student, or use the default message."));
-    m.rows.push_back({callback_button(update.tr.text(say("Use default message")), "staff_neutral")});
-    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
-    response out(std::move(m));
+    message reply;
+    reply.html = update.tr.text(say("Enter a short message for the student, or use the default message."));
+    reply.rows.push_back({callback_button(update.tr.text(say("Use default message")), "staff_neutral")});
+    reply.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    response out(std::move(reply));
     await_input(out, update, "staff.reason", known.dump());
     return out;
 }
@@ -110,18 +110,19 @@ async::task<message> request_access_change(staff_api& gateway, const update_cont
     std::string when;
     if (open)
         when = co_await describe_unlock_condition(gateway, update.tr, *user, course_id, lesson_id);
-    message m;
+    message reply;
     if (!open)
-        m.html = "👌 " + update.tr.text(say("Request submitted. Locking the lesson."));
+        reply.html = "👌 " + update.tr.text(say("Request submitted. Locking the lesson."));
     else if (when.empty())
-        m.html = "👌 " + update.tr.text(say("Request submitted. The video will unlock in a few seconds."));
+        reply.html =
+            "👌 " + update.tr.text(say("Request submitted. The video will unlock in a few seconds."));
     else
-        m.html = "👌 " + update.tr.text(say("Request submitted.")) + " " + when;
-    m.rows.push_back({check_status_button(update.tr, *request_id),
+        reply.html = "👌 " + update.tr.text(say("Request submitted.")) + " " + when;
+    reply.rows.push_back({check_status_button(update.tr, *request_id),
         callback_button(update.tr.text(say("Back")), "staff_lesson_" + encode_short_uuid(*user) + "_" +
                                                          std::to_string(course_id) + "_" +
                                                          std::to_string(lesson_id))});
-    co_return m;
+    co_return reply;
 }
 
 async::task<message> retry_failed_grants(
@@ -135,10 +136,11 @@ async::task<message> retry_failed_grants(
         co_await gateway.retry_failures(std::move(what), std::move(reason), update.idempotency_key());
     if (!retried)
         co_return gateway_error_message(update.tr, retried.error_code);
-    message m;
-    m.html = "👌 " + update.tr.plural(say("Retrying {n} lesson."), say("Retrying {n} lessons."), *retried);
-    m.rows.push_back({callback_button(update.tr.text(say("Problems")), "staff_problems")});
-    co_return m;
+    message reply;
+    reply.html =
+        "👌 " + update.tr.plural(say("Retrying {n} lesson."), say("Retrying {n} lessons."), *retried);
+    reply.rows.push_back({callback_button(update.tr.text(say("Problems")), "staff_problems")});
+    co_return reply;
 }
 
 async::task<message> redrive_queue(
@@ -148,10 +150,11 @@ async::task<message> redrive_queue(
         known.at("queue").get<std::string>(), std::move(reason), update.idempotency_key());
     if (!done)
         co_return gateway_error_message(update.tr, done.error_code);
-    message m;
-    m.html = "👌 " + update.tr.text(say("Messages requeued. Any that fail again will return to this list."));
-    m.rows.push_back({callback_button(update.tr.text(say("Problems")), "staff_problems")});
-    co_return m;
+    message reply;
+    reply.html =
+        "👌 " + update.tr.text(say("Messages requeued. Any that fail again will return to this list."));
+    reply.rows.push_back({callback_button(update.tr.text(say("Problems")), "staff_problems")});
+    co_return reply;
 }
 
 } // namespace
@@ -174,24 +177,24 @@ async::task<response> submit_staff_request(bot_context& ctx, const update_contex
 {
     auto reason = to_single_line(update.update.text);
     if (reason.empty()) {
-        message m;
-        m.html = update.tr.text(say("Please enter a one-line reason."));
-        m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
-        co_return response(std::move(m));
+        message reply;
+        reply.html = update.tr.text(say("Please enter a one-line reason."));
+        reply.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+        co_return response(std::move(reply));
     }
     const auto known = nlohmann::json::parse(update.prompt->data);
     const auto what = known.at("do").get<std::string>();
     if ((what == "open" || what == "close") && !known.contains("reason"))
         co_return prompt_student_message(update, known, std::move(reason));
     staff_api gateway(ctx.gateway, update.account->user_id);
-    message m;
+    message reply;
     if (what == "again")
-        m = co_await retry_failed_grants(gateway, update, known, std::move(reason));
+        reply = co_await retry_failed_grants(gateway, update, known, std::move(reason));
     else if (what == "back")
-        m = co_await redrive_queue(gateway, update, known, std::move(reason));
+        reply = co_await redrive_queue(gateway, update, known, std::move(reason));
     else
-        m = co_await request_access_change(gateway, update, known, std::move(reason));
-    response out(std::move(m));
+        reply = co_await request_access_change(gateway, update, known, std::move(reason));
+    response out(std::move(reply));
     clear_prompt(out, update);
     co_return out;
 }
@@ -216,47 +219,47 @@ async::task<response> use_default_student_text(
 async::task<response> show_request_status(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto id = pressed.uuid_at(2);
     if (!id)
-        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+        co_return response::edit_or_send(update, gateway_error_message(tr, "not_found"));
     staff_api gateway(ctx.gateway, update.account->user_id);
     const auto found = co_await gateway.fetch_request(*id);
     if (!found)
-        co_return response::edit_or_send(update, gateway_error_message(v, found.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(tr, found.error_code));
     const bool is_in_progress = !courses::is_finished(found->state);
     std::string when;
     if (is_in_progress && found->kind == "grant" && found->user_id)
         when = co_await describe_unlock_condition(
-            gateway, v, *found->user_id, found->course_id, found->lesson_id);
-    message m;
+            gateway, tr, *found->user_id, found->course_id, found->lesson_id);
+    message reply;
     switch (found->state) {
     case courses::request_state::pending:
     case courses::request_state::running:
-        m.html = "⏳ " + (when.empty() ? v.text(say("Still in progress.")) : when);
+        reply.html = "⏳ " + (when.empty() ? tr.text(say("Still in progress.")) : when);
         break;
     case courses::request_state::done:
-        m.html = found->kind == "revoke" ? "🔒 " + v.text(say("Done: the lesson is locked."))
-                                         : "✅ " + v.text(say("Done: the lesson is unlocked."));
+        reply.html = found->kind == "revoke" ? "🔒 " + tr.text(say("Done: the lesson is locked."))
+                                             : "✅ " + tr.text(say("Done: the lesson is unlocked."));
         break;
     case courses::request_state::refused:
-        m.html =
-            "⚠️ " + v.text(say("Request rejected: {why}"),
+        reply.html =
+            "⚠️ " + tr.text(say("Request rejected: {why}"),
                        {{"why", escape_truncated(
-                                    translate(v, faults::describe_boomstream_error(found->detail)), 500)}});
+                                    translate(tr, faults::describe_boomstream_error(found->detail)), 500)}});
         break;
     }
     std::vector<button> buttons;
     if (is_in_progress)
-        buttons.push_back(check_status_button(v, *id));
+        buttons.push_back(check_status_button(tr, *id));
     if (found->user_id)
-        buttons.push_back(callback_button(v.text(say("Back")),
+        buttons.push_back(callback_button(tr.text(say("Back")),
             "staff_lesson_" + encode_short_uuid(*found->user_id) + "_" + std::to_string(found->course_id) +
                 "_" + std::to_string(found->lesson_id)));
     else
-        buttons.push_back(callback_button(v.text(say("Back")), std::string(back_to_admin)));
-    m.rows.push_back(std::move(buttons));
-    co_return response::edit_or_send(update, std::move(m));
+        buttons.push_back(callback_button(tr.text(say("Back")), std::string(back_to_admin)));
+    reply.rows.push_back(std::move(buttons));
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 } // namespace coursegate::telegram_bot

@@ -32,22 +32,23 @@ std::string format_readiness(const texts::localizer& localizer, std::vector<faul
     return out;
 }
 
-std::string failure_reason(const texts::localizer& localizer, const failure_group& f)
+std::string failure_reason(const texts::localizer& localizer, const failure_group& failure)
 {
-    return escape_truncated(translate(localizer, faults::describe_boomstream_error(f.reason)));
+    return escape_truncated(translate(localizer, faults::describe_boomstream_error(failure.reason)));
 }
 
-std::string failure_text(const texts::localizer& localizer, const std::string& course, const failure_group& f)
+std::string failure_text(
+    const texts::localizer& localizer, const std::string& course, const failure_group& failure)
 {
-    auto out = "<b>" + escape_truncated(course, 80) + "</b>: " + failure_reason(localizer, f) + "\n" +
-               localizer.plural(say("{n} video"), say("{n} videos"), f.videos) + ", " +
-               localizer.plural(say("{n} person waiting"), say("{n} people waiting"), f.people);
-    if (f.since)
-        out += ". " + localizer.text(say("Since {when}."), {{"when", localizer.format_time(*f.since)}});
+    auto out = "<b>" + escape_truncated(course, 80) + "</b>: " + failure_reason(localizer, failure) + "\n" +
+               localizer.plural(say("{n} video"), say("{n} videos"), failure.videos) + ", " +
+               localizer.plural(say("{n} person waiting"), say("{n} people waiting"), failure.people);
+    if (failure.since)
+        out += ". " + localizer.text(say("Since {when}."), {{"when", localizer.format_time(*failure.since)}});
     else
         out += ".";
     return out + " " +
-           (f.needs_manual_action || faults::needs_author(f.reason)
+           (failure.needs_manual_action || faults::needs_author(failure.reason)
                    ? localizer.text(say("This needs manual review."))
                    : localizer.text(say("It will be retried automatically.")));
 }
@@ -64,10 +65,10 @@ std::optional<T> find_by_short_id(const gateway_result<std::vector<T>>& all, con
 
 response already_resolved_reply(const update_context& update)
 {
-    message m;
-    m.html = update.tr.text(say("This problem has already been resolved."));
-    m.rows.push_back({callback_button(update.tr.text(say("Back")), "staff_problems")});
-    return response::edit_or_send(update, std::move(m));
+    message reply;
+    reply.html = update.tr.text(say("This problem has already been resolved."));
+    reply.rows.push_back({callback_button(update.tr.text(say("Back")), "staff_problems")});
+    return response::edit_or_send(update, std::move(reply));
 }
 
 } // namespace
@@ -95,44 +96,45 @@ async::task<response> show_problems(bot_context& ctx, const update_context& upda
             format_problem_list(update.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
         readiness = faults::load_readiness(tx, rights.viewable_courses());
     });
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     if (!failures)
-        co_return response::edit_or_send(update, gateway_error_message(v, failures.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(tr, failures.error_code));
 
-    message m;
-    m.html = "<b>" + v.text(say("Problems")) + "</b>" + format_readiness(v, readiness);
+    message reply;
+    reply.html = "<b>" + tr.text(say("Problems")) + "</b>" + format_readiness(tr, readiness);
     if (!broken.empty())
-        m.html += "\n" + broken;
+        reply.html += "\n" + broken;
     for (std::size_t i = 0; i < std::min(failures->size(), max_causes); ++i) {
-        const auto& f = (*failures)[i];
+        const auto& failure = (*failures)[i];
         const auto ordinal = std::to_string(i + 1);
-        m.html += "\n\n" + ordinal + ". " + failure_text(v, site::find_course_title(courses, f.course_id), f);
-        if (rights.can_repair(f.course_id))
-            m.rows.push_back({callback_button(
-                "🔁 " + v.text(say("Retry item {n}"), {{"n", ordinal}}), "staff_again_" + f.short_id())});
+        reply.html += "\n\n" + ordinal + ". " +
+                      failure_text(tr, site::find_course_title(courses, failure.course_id), failure);
+        if (rights.can_repair(failure.course_id))
+            reply.rows.push_back({callback_button("🔁 " + tr.text(say("Retry item {n}"), {{"n", ordinal}}),
+                "staff_again_" + failure.short_id())});
     }
     if (is_broker_away)
-        m.html +=
-            "\n\n" + v.text(say("The message broker is unreachable, so failed messages are not shown."));
+        reply.html +=
+            "\n\n" + tr.text(say("The message broker is unreachable, so failed messages are not shown."));
     else if (failures->empty() && broken.empty() &&
              std::ranges::all_of(readiness, &faults::course_readiness::is_ready))
-        m.html += "\n\n✅ " + v.text(say("No problems found."));
+        reply.html += "\n\n✅ " + tr.text(say("No problems found."));
     if (failures->size() > max_causes)
-        m.html += "\n\n" + v.text(say("See the site for the full list."));
+        reply.html += "\n\n" + tr.text(say("See the site for the full list."));
 
     if (dead_letters && !dead_letters->empty()) {
-        m.html += "\n\n<b>" + v.text(say("Failed queue messages")) + "</b>";
+        reply.html += "\n\n<b>" + tr.text(say("Failed queue messages")) + "</b>";
         for (std::size_t i = 0; i < std::min(dead_letters->size(), max_queues); ++i) {
-            const auto& q = (*dead_letters)[i];
-            m.html += "\n" + escape_truncated(q.queue, 80) + ": " + v.number(q.messages);
-            m.rows.push_back({callback_button(
-                "📥 " + v.text(say("Requeue: {queue}"), {{"queue", truncate_text(q.queue, 40)}}),
-                "staff_back_" + q.short_id())});
+            const auto& queue = (*dead_letters)[i];
+            reply.html += "\n" + escape_truncated(queue.queue, 80) + ": " + tr.number(queue.messages);
+            reply.rows.push_back({callback_button(
+                "📥 " + tr.text(say("Requeue: {queue}"), {{"queue", truncate_text(queue.queue, 40)}}),
+                "staff_back_" + queue.short_id())});
         }
     }
-    m.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin)),
-        callback_button("🔄 " + v.text(say("Refresh")), "staff_problems")});
-    co_return response::edit_or_send(update, std::move(m));
+    reply.rows.push_back({callback_button(tr.text(say("Back")), std::string(back_to_admin)),
+        callback_button("🔄 " + tr.text(say("Refresh")), "staff_problems")});
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 // Looks the cause up again by its short id: if it is gone, there is nothing to retry.

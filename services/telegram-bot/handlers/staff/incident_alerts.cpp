@@ -21,85 +21,88 @@ constexpr std::chrono::seconds incident_lease{40}; // another instance takes ove
 constexpr std::size_t max_lines = 8;
 constexpr const char* installation = "Coursegate"; // the title of a problem without a course
 
-std::string incident_message_key(const incident& i, const staff_chat& c)
+std::string incident_message_key(const incident& incident, const staff_chat& chat)
 {
-    return "incident/" + std::to_string(i.incident_id) + "/" + std::to_string(c.chat_id);
+    return "incident/" + std::to_string(incident.incident_id) + "/" + std::to_string(chat.chat_id);
 }
 
-std::string title_of(const faults::fault& f)
+std::string title_of(const faults::fault& problem)
 {
-    return f.course_id ? f.course_title : installation;
+    return problem.course_id ? problem.course_title : installation;
 }
 
 // `now` must be the problems of this transaction, and the incident must still be broken. Then its problem is in `now`.
-const faults::fault& find_incident_problem(const incident& i, const std::vector<faults::fault>& now)
+const faults::fault& find_incident_problem(const incident& incident, const std::vector<faults::fault>& now)
 {
-    return *std::find_if(now.begin(), now.end(),
-        [&](const auto& f) { return f.course_id.value_or(0) == i.course_id && f.kind->name == i.kind; });
+    return *std::find_if(now.begin(), now.end(), [&](const auto& f) {
+        return f.course_id.value_or(0) == incident.course_id && f.kind->name == incident.kind;
+    });
 }
 
-bool can_author_help(const faults::fault& f)
+bool can_author_help(const faults::fault& problem)
 {
-    const bool is_retried = f.kind->name == "videos_waiting" || f.kind->name == "free_lessons";
-    return !f.kind->is_notice && !(is_retried && faults::is_outage(f.detail));
+    const bool is_retried = problem.kind->name == "videos_waiting" || problem.kind->name == "free_lessons";
+    return !problem.kind->is_notice && !(is_retried && faults::is_outage(problem.detail));
 }
 
 // The course whose authors are told. 0: none; nullopt: all courses.
-std::optional<std::int64_t> course_to_notify(const faults::fault& f)
+std::optional<std::int64_t> course_to_notify(const faults::fault& problem)
 {
-    if (!can_author_help(f))
+    if (!can_author_help(problem))
         return 0;
-    if (faults::is_visible_to(*f.kind, "all_authors"))
+    if (faults::is_visible_to(*problem.kind, "all_authors"))
         return std::nullopt;
-    return faults::is_visible_to(*f.kind, "author") ? f.course_id.value_or(0) : 0;
+    return faults::is_visible_to(*problem.kind, "author") ? problem.course_id.value_or(0) : 0;
 }
 
 // Sends an email to the readers without Telegram. It says what the alert on the site says.
-void notify_by_email(db::transaction& tx, const bot_context& ctx, const incident& i, const faults::fault& f)
+void notify_by_email(
+    db::transaction& tx, const bot_context& ctx, const incident& incident, const faults::fault& problem)
 {
-    const bool is_for_operators = faults::is_visible_to(*f.kind, "operator");
-    for (const auto& reader : staff_without_chat(tx, course_to_notify(f), is_for_operators)) {
+    const bool is_for_operators = faults::is_visible_to(*problem.kind, "operator");
+    for (const auto& reader : staff_without_chat(tx, course_to_notify(problem), is_for_operators)) {
         const texts::localizer tr(ctx.texts, {reader.language, reader.time_zone});
-        auto facts = f.explanation();
-        if (!f.impact().text.empty())
-            facts.insert(facts.begin(), f.impact());
-        auto headline = translate(tr, f.headline());
+        auto facts = problem.explanation();
+        if (!problem.impact().text.empty())
+            facts.insert(facts.begin(), problem.impact());
+        auto headline = translate(tr, problem.headline());
         if (headline.ends_with('.')) // it is the subject
             headline.pop_back();
         events::notification_requested notification(events::sender::school(), reader.user_id,
-            "incident/" + std::to_string(i.incident_id), say("“{course}”: {problem}"), f.kind->advice,
-            {{"course", title_of(f)}, {"problem", headline}});
+            "incident/" + std::to_string(incident.incident_id), say("“{course}”: {problem}"),
+            problem.kind->advice, {{"course", title_of(problem)}, {"problem", headline}});
         if (!facts.empty())
             notification.details = translate(tr, facts);
-        notification.set_link(f.help_page_path(), f.kind->link);
-        notification.course_id = f.course_id;
+        notification.set_link(problem.help_page_path(), problem.kind->link);
+        notification.course_id = problem.course_id;
         save_notification_request(tx, notification);
     }
 }
 
-message incident_message(
-    bot_context& ctx, const texts::localizer& localizer, const incident& i, const faults::fault& f)
+message incident_message(bot_context& ctx, const texts::localizer& localizer, const incident& incident,
+    const faults::fault& problem)
 {
     message out;
-    out.html = "🚨 <b>" + escape_truncated(title_of(f), 120) + "</b>\n" + translate(localizer, f.sentence()) +
-               "\n" +
+    out.html = "🚨 <b>" + escape_truncated(title_of(problem), 120) + "</b>\n" +
+               translate(localizer, problem.sentence()) + "\n" +
                localizer.text(say("Since {when}."),
-                   {{"when", localizer.with_full_dates().format_event_time(i.started_at)}});
-    if (const auto extent = translate(localizer, f.impact()); !extent.empty())
+                   {{"when", localizer.with_full_dates().format_event_time(incident.started_at)}});
+    if (const auto extent = translate(localizer, problem.impact()); !extent.empty())
         out.html += " " + extent;
-    if (const auto why = translate(localizer, f.explanation()); !why.empty())
+    if (const auto why = translate(localizer, problem.explanation()); !why.empty())
         out.html += "\n\n<i>" + escape_truncated(why, 600) + "</i>";
-    out.html += "\n\n" + localizer.text(f.kind->advice);
+    out.html += "\n\n" + localizer.text(problem.kind->advice);
     out.rows.push_back({callback_button("⚠️ " + localizer.text(say("Problems")), "staff_incident")});
     if (!ctx.site.empty())
         out.rows.back().push_back(
-            url_button(localizer.text(say("Admin area")), ctx.site + f.help_page_path()));
+            url_button(localizer.text(say("Admin area")), ctx.site + problem.help_page_path()));
     return out;
 }
 
-message resolved_message(const texts::localizer& localizer, const incident& i, const std::string& title)
+message resolved_message(
+    const texts::localizer& localizer, const incident& incident, const std::string& title)
 {
-    const std::chrono::duration<double> lasted = i.recovered_at - i.started_at;
+    const std::chrono::duration<double> lasted = incident.recovered_at - incident.started_at;
     message out;
     out.html = "✅ <b>" + escape_truncated(title, 120) + "</b>\n" +
                localizer.text(say("Resolved after {time}."),
@@ -107,11 +110,11 @@ message resolved_message(const texts::localizer& localizer, const incident& i, c
     return out;
 }
 
-new_message message_for_chat(const staff_chat& c, std::string key, message what)
+new_message message_for_chat(const staff_chat& chat, std::string key, message what)
 {
     new_message out;
-    out.bot = c.bot;
-    out.chat_id = c.chat_id;
+    out.bot = chat.bot;
+    out.chat_id = chat.chat_id;
     out.key = std::move(key);
     out.priority = message_priority::notification;
     out.content = std::move(what);
@@ -126,10 +129,10 @@ std::vector<staff_chat> deduplicate_chats(
     std::set<std::int64_t> chats;
     for (const bool speaks_of_it : {true, false})
         for (const auto& b : bots)
-            for (const auto& c : all)
-                if (b.serves_course(course_id) == speaks_of_it && c.bot == b.name &&
-                    chats.insert(c.chat_id).second)
-                    out.push_back(c);
+            for (const auto& chat : all)
+                if (b.serves_course(course_id) == speaks_of_it && chat.bot == b.name &&
+                    chats.insert(chat.chat_id).second)
+                    out.push_back(chat);
     return out;
 }
 
@@ -170,12 +173,12 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     for (const auto& i : claim_new_incidents(tx))
         announce_incident(tx, ctx, i, now, all);
     for (const auto& i : claim_changed_incidents(tx)) {
-        for (const auto& c : chats_of_incident(tx, i.incident_id)) {
-            const texts::localizer localizer(ctx.texts, c.locale);
+        for (const auto& chat : chats_of_incident(tx, i.incident_id)) {
+            const texts::localizer localizer(ctx.texts, chat.locale);
             auto change =
-                message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.report_count),
+                message_for_chat(chat, incident_message_key(i, chat) + "/" + std::to_string(i.report_count),
                     incident_message(ctx, localizer, i, find_incident_problem(i, now)));
-            change.edited_message_key = incident_message_key(i, c);
+            change.edited_message_key = incident_message_key(i, chat);
             all.push_back(std::move(change));
         }
         announce_incident(tx, ctx, i, now, all); // It may have become one that the author can fix.
@@ -183,15 +186,15 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     std::vector<std::pair<staff_chat, incident>> ended;
     const auto resolved = claim_resolved_incidents(tx);
     for (const auto& i : resolved)
-        for (const auto& c : chats_of_incident(tx, i.incident_id)) {
-            const texts::localizer localizer(ctx.texts, c.locale);
+        for (const auto& chat : chats_of_incident(tx, i.incident_id)) {
+            const texts::localizer localizer(ctx.texts, chat.locale);
             const auto title =
                 i.course_id == 0
                     ? installation
                     : site::find_course_title(site::course_titles(tx, std::vector{i.course_id}), i.course_id);
             all.push_back(message_for_chat(
-                c, incident_message_key(i, c) + "/end", resolved_message(localizer, i, title)));
-            ended.emplace_back(c, i);
+                chat, incident_message_key(i, chat) + "/end", resolved_message(localizer, i, title)));
+            ended.emplace_back(chat, i);
         }
     // A course that has kept the old key may have had no alert of its own.
     for (const auto& i : resolved)
@@ -213,12 +216,13 @@ std::string format_problem_list(const texts::localizer& localizer, std::vector<f
     const bool has_more = all.size() > max_lines;
     all.resize(std::min(all.size(), max_lines));
     std::string out;
-    for (const auto& f : all)
-        out +=
-            "🚨 <b>" + escape_truncated(title_of(f), 80) + "</b>: " + translate(localizer, f.sentence()) +
-            (f.since ? " " + localizer.text(say("Since {when}."), {{"when", localizer.format_time(*f.since)}})
-                     : "") +
-            "\n";
+    for (const auto& problem : all)
+        out += "🚨 <b>" + escape_truncated(title_of(problem), 80) +
+               "</b>: " + translate(localizer, problem.sentence()) +
+               (problem.since ? " " + localizer.text(say("Since {when}."),
+                                          {{"when", localizer.format_time(*problem.since)}})
+                              : "") +
+               "\n";
     return has_more ? out + localizer.text(say("See the site for the full list.")) + "\n" : out;
 }
 

@@ -65,22 +65,22 @@ const menu_screen& find_screen(const bot_context& ctx, std::string_view word)
 // The lines are numbered, because several buttons can have the same label.
 message today_message(const bot_context& ctx, const texts::localizer& localizer, const today_summary& today)
 {
-    message m;
-    m.html = "<b>" + escape_html(today.headline) + "</b>\n";
+    message reply;
+    reply.html = "<b>" + escape_html(today.headline) + "</b>\n";
     for (int ordinal = 0; const auto& line : today.lines) {
         const auto number = std::to_string(++ordinal) + ". ";
-        m.html += "\n" + number + escape_truncated(line.sentence, 200);
+        reply.html += "\n" + number + escape_truncated(line.sentence, 200);
         if (!line.facts.empty())
-            m.html += " <i>" + escape_truncated(line.facts, 120) + "</i>";
+            reply.html += " <i>" + escape_truncated(line.facts, 120) + "</i>";
         if (ctx.site.empty())
             continue;
         if (ordinal % 2 == 1)
-            m.rows.emplace_back();
-        m.rows.back().push_back(url_button(number + line.label, ctx.site + line.page));
+            reply.rows.emplace_back();
+        reply.rows.back().push_back(url_button(number + line.label, ctx.site + line.page));
     }
     if (std::ranges::all_of(today.lines, &today_summary::line::is_news))
-        m.html += "\n✅ " + localizer.text(say("All caught up. Nothing needs your attention."));
-    return m;
+        reply.html += "\n✅ " + localizer.text(say("All caught up. Nothing needs your attention."));
+    return reply;
 }
 
 } // namespace
@@ -126,29 +126,29 @@ async::task<response> handle_staff_input(bot_context& ctx, const update_context&
 async::task<response> show_today_summary(bot_context& ctx, const update_context& update, const callback_args&)
 {
     staff_api gateway(ctx.gateway, update.account->user_id);
-    const auto& v = update.tr;
-    const auto today = co_await gateway.fetch_today_summary(v.language(), update.account->locale.time_zone);
+    const auto& tr = update.tr;
+    const auto today = co_await gateway.fetch_today_summary(tr.language(), update.account->locale.time_zone);
     const auto rights = staff_permissions(update);
-    message m;
+    message reply;
     if (today)
-        m = today_message(ctx, v, *today);
+        reply = today_message(ctx, tr, *today);
     else // the buttons below may still work
-        m.html = "<b>" + v.text(say("Today")) + "</b>";
+        reply.html = "<b>" + tr.text(say("Today")) + "</b>";
     for (const auto add_buttons : ctx.hooks.on_staff_menu)
-        co_await add_buttons(ctx, update, m);
+        co_await add_buttons(ctx, update, reply);
     if (rights.is_staff())
-        m.rows.push_back({callback_button("👤 " + v.text(say("Find a student")), "staff_find"),
-            callback_button("⚠️ " + v.text(say("Problems")), "staff_problems")});
+        reply.rows.push_back({callback_button("👤 " + tr.text(say("Find a student")), "staff_find"),
+            callback_button("⚠️ " + tr.text(say("Problems")), "staff_problems")});
     if (rights.can_edit_any())
-        m.rows.push_back({callback_button("📣 " + v.text(say("Message students")), "cast_new"),
-            callback_button("🗂 " + v.text(say("Recent broadcasts")), "cast_list")});
+        reply.rows.push_back({callback_button("📣 " + tr.text(say("Message students")), "cast_new"),
+            callback_button("🗂 " + tr.text(say("Recent broadcasts")), "cast_list")});
     else if (rights.is_staff())
-        m.rows.push_back({callback_button("🗂 " + v.text(say("Recent broadcasts")), "cast_list")});
-    m.rows.push_back({callback_button("🔄 " + v.text(say("Refresh")), std::string(back_to_admin))});
+        reply.rows.push_back({callback_button("🗂 " + tr.text(say("Recent broadcasts")), "cast_list")});
+    reply.rows.push_back({callback_button("🔄 " + tr.text(say("Refresh")), std::string(back_to_admin))});
     if (!ctx.site.empty()) {
-        m.rows.back().push_back(url_button(v.text(say("Admin area")), ctx.site + "/admin"));
+        reply.rows.back().push_back(url_button(tr.text(say("Admin area")), ctx.site + "/admin"));
     }
-    co_return response::edit_or_send(update, std::move(m));
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 } // namespace coursegate::telegram_bot

@@ -45,12 +45,12 @@ site::staff_rights staff_permissions(const update_context& update, site::right n
 
 response prompt_for_reason(const update_context& update, const std::string& what, const nlohmann::json& known)
 {
-    message m;
-    m.html = what + "\n\n" +
-             update.tr.text(
-                 say("Enter a short reason. It is saved in the audit log, where your team can see it."));
-    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
-    auto out = response::edit_or_send(update, std::move(m));
+    message reply;
+    reply.html = what + "\n\n" +
+                 update.tr.text(
+                     say("Enter a short reason. It is saved in the audit log, where your team can see it."));
+    reply.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    auto out = response::edit_or_send(update, std::move(reply));
     await_input(out, update, "staff.reason", known.dump());
     return out;
 }

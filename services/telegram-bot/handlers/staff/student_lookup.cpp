@@ -35,37 +35,39 @@ std::string screen_callback_data(std::string_view screen, const base::uuid& id)
     return "staff_" + std::string(screen) + "_" + encode_short_uuid(id);
 }
 
-message student_card(
-    const texts::localizer& localizer, const found_student& s, const std::vector<student_course>& courses)
+message student_card(const texts::localizer& localizer, const found_student& student,
+    const std::vector<student_course>& courses)
 {
-    message m;
-    m.html = "<b>" + escape_truncated(s.display_name(), 80) + "</b>\n" + escape_keeping_links(s.email);
-    if (!s.telegram_username.empty())
-        m.html += "\n@" + escape_truncated(s.telegram_username, 40);
-    m.html += "\n" + (s.stepik_user_id
-                             ? "Stepik: " + std::to_string(*s.stepik_user_id)
-                             : "⚠️ " + localizer.text(
-                                          say("No Stepik account is linked, so progress is unavailable.")));
-    if (!s.has_code)
-        m.html += "\n⚠️ " + localizer.text(say("No Boomstream code, so videos cannot be unlocked."));
+    message reply;
+    reply.html =
+        "<b>" + escape_truncated(student.display_name(), 80) + "</b>\n" + escape_keeping_links(student.email);
+    if (!student.telegram_username.empty())
+        reply.html += "\n@" + escape_truncated(student.telegram_username, 40);
+    reply.html +=
+        "\n" +
+        (student.stepik_user_id
+                ? "Stepik: " + std::to_string(*student.stepik_user_id)
+                : "⚠️ " + localizer.text(say("No Stepik account is linked, so progress is unavailable.")));
+    if (!student.has_code)
+        reply.html += "\n⚠️ " + localizer.text(say("No Boomstream code, so videos cannot be unlocked."));
     if (courses.empty())
-        m.html += "\n\n" + localizer.text(say("Not enrolled in any of your courses on Stepik."));
-    for (const auto& c : courses) {
-        const auto open = std::count_if(c.lessons.begin(), c.lessons.end(),
+        reply.html += "\n\n" + localizer.text(say("Not enrolled in any of your courses on Stepik."));
+    for (const auto& course : courses) {
+        const auto open = std::count_if(course.lessons.begin(), course.lessons.end(),
             [](const student_lesson& l) { return l.state == courses::display_state::open; });
-        m.html += "\n\n" + escape_truncated(c.title, 80) + ": " +
-                  localizer.text(say("{open} of {all} lessons unlocked"),
-                      {{"open", localizer.number(open)},
-                          {"all", localizer.number(static_cast<std::int64_t>(c.lessons.size()))}});
-        if (c.is_closed)
-            m.html += "\n🚫 " + localizer.text(say("The course is closed for this student."));
-        if (m.rows.size() < max_search_results)
-            m.rows.push_back({callback_button("📚 " + truncate_text(c.title, 40),
-                screen_callback_data("lessons", s.id) + "_" + std::to_string(c.id))});
+        reply.html += "\n\n" + escape_truncated(course.title, 80) + ": " +
+                      localizer.text(say("{open} of {all} lessons unlocked"),
+                          {{"open", localizer.number(open)},
+                              {"all", localizer.number(static_cast<std::int64_t>(course.lessons.size()))}});
+        if (course.is_closed)
+            reply.html += "\n🚫 " + localizer.text(say("The course is closed for this student."));
+        if (reply.rows.size() < max_search_results)
+            reply.rows.push_back({callback_button("📚 " + truncate_text(course.title, 40),
+                screen_callback_data("lessons", student.id) + "_" + std::to_string(course.id))});
     }
-    m.rows.push_back({callback_button(localizer.text(say("Back")), std::string(back_to_admin)),
+    reply.rows.push_back({callback_button(localizer.text(say("Back")), std::string(back_to_admin)),
         callback_button("👤 " + localizer.text(say("Find a student")), "staff_find")});
-    return m;
+    return reply;
 }
 
 async::task<message> load_student_card(bot_context& ctx, const update_context& update, base::uuid id)
@@ -85,23 +87,24 @@ std::string access_change_text(
            escape_truncated(courses::describe_access_change(localizer, is_unlocked, by, why), 300);
 }
 
-std::string grant_status_text(const texts::localizer& localizer, const lesson_grant& g)
+std::string grant_status_text(const texts::localizer& localizer, const lesson_grant& grant)
 {
     const auto when = [&](const std::optional<base::time_point>& at) {
         return at ? localizer.format_time(*at) : std::string("?");
     };
-    switch (g.state) {
+    switch (grant.state) {
     case courses::grant_state::confirmed:
         return "✅ " +
-               localizer.text(say("Unlocked in Boomstream {when}."), {{"when", when(g.confirmed_at)}});
+               localizer.text(say("Unlocked in Boomstream {when}."), {{"when", when(grant.confirmed_at)}});
     case courses::grant_state::revoked:
-        return access_change_text(localizer, false, g.revoked_by, g.revoke_reason);
+        return access_change_text(localizer, false, grant.revoked_by, grant.revoke_reason);
     case courses::grant_state::failed:
         return "⚠️ " +
-               escape_truncated(translate(localizer, faults::describe_boomstream_error(g.provider_reason))) +
+               escape_truncated(
+                   translate(localizer, faults::describe_boomstream_error(grant.provider_reason))) +
                " " +
-               (g.next_attempt_at
-                       ? localizer.text(say("Next retry: {when}."), {{"when", when(g.next_attempt_at)}})
+               (grant.next_attempt_at
+                       ? localizer.text(say("Next retry: {when}."), {{"when", when(grant.next_attempt_at)}})
                        : localizer.text(say("This needs manual review.")));
     case courses::grant_state::pending:
     case courses::grant_state::requested:
@@ -139,10 +142,10 @@ std::string access_details_text(const texts::localizer& localizer, const lesson_
 
 async::task<response> prompt_student_search(bot_context&, const update_context& update, const callback_args&)
 {
-    message m;
-    m.html = update.tr.text(say("Enter a name, a Stepik ID, or all or part of an email address."));
-    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
-    auto out = response::edit_or_send(update, std::move(m));
+    message reply;
+    reply.html = update.tr.text(say("Enter a name, a Stepik ID, or all or part of an email address."));
+    reply.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    auto out = response::edit_or_send(update, std::move(reply));
     await_input(out, update, "staff.find");
     co_return out;
 }
@@ -150,38 +153,39 @@ async::task<response> prompt_student_search(bot_context&, const update_context& 
 // If no student is found, the prompt stays open, so that another search can follow at once.
 async::task<response> show_found_students(bot_context& ctx, const update_context& update)
 {
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     staff_api gateway(ctx.gateway, update.account->user_id);
     // A Telegram name is stored without its @.
     const auto callback_suffix = update.update.text.substr(update.update.text.starts_with('@') ? 1 : 0);
     const auto found =
         co_await gateway.find_students(truncate_text(callback_suffix, 100), max_search_results);
     if (!found) {
-        response out(gateway_error_message(v, found.error_code));
+        response out(gateway_error_message(tr, found.error_code));
         clear_prompt(out, update);
         co_return out;
     }
-    message m;
+    message reply;
     if (found->size() == 1) {
         const auto id = found->front().id;
-        m = co_await load_student_card(ctx, update, id);
+        reply = co_await load_student_card(ctx, update, id);
     }
     else if (found->empty()) {
-        m.html = v.text(say("No students found. Try a different name, email address or Stepik ID."));
-        m.rows.push_back({callback_button(v.text(say("Cancel")), "staff_never")});
-        co_return response(std::move(m));
+        reply.html = tr.text(say("No students found. Try a different name, email address or Stepik ID."));
+        reply.rows.push_back({callback_button(tr.text(say("Cancel")), "staff_never")});
+        co_return response(std::move(reply));
     }
     else {
-        m.html = found->size() < max_search_results
-                     ? v.text(say("Select a student."))
-                     : v.text(say("Select a student, or refine your search. Some matches may not be shown."));
-        for (const auto& s : *found) {
-            const auto name = s.name.empty() ? s.email : s.name + " · " + s.email;
-            m.rows.push_back(
-                {callback_button(truncate_text(name, 60), screen_callback_data("student", s.id))});
+        reply.html =
+            found->size() < max_search_results
+                ? tr.text(say("Select a student."))
+                : tr.text(say("Select a student, or refine your search. Some matches may not be shown."));
+        for (const auto& student : *found) {
+            const auto name = student.name.empty() ? student.email : student.name + " · " + student.email;
+            reply.rows.push_back(
+                {callback_button(truncate_text(name, 60), screen_callback_data("student", student.id))});
         }
     }
-    response out(std::move(m));
+    response out(std::move(reply));
     clear_prompt(out, update);
     co_return out;
 }
@@ -200,62 +204,63 @@ async::task<response> show_student(
 async::task<response> show_lessons(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto id = pressed.uuid_at(2);
     const auto course_id = pressed.number_at(3);
     if (!id)
-        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+        co_return response::edit_or_send(update, gateway_error_message(tr, "not_found"));
     staff_api gateway(ctx.gateway, update.account->user_id);
-    const auto courses = co_await gateway.list_lessons(*id, v.language());
+    const auto courses = co_await gateway.list_lessons(*id, tr.language());
     if (!courses)
-        co_return response::edit_or_send(update, gateway_error_message(v, courses.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(tr, courses.error_code));
     const auto course = std::find_if(
         courses->begin(), courses->end(), [&](const student_course& c) { return c.id == course_id; });
     if (course == courses->end())
-        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+        co_return response::edit_or_send(update, gateway_error_message(tr, "not_found"));
 
     const auto here = paginate(course->lessons.size(), pressed.number_at(4) + 1);
-    message m;
-    m.html = "<b>" + escape_truncated(course->title, 120) + "</b>\n" +
-             v.text(say("Select a lesson to see why it is locked or unlocked."));
+    message reply;
+    reply.html = "<b>" + escape_truncated(course->title, 120) + "</b>\n" +
+                 tr.text(say("Select a lesson to see why it is locked or unlocked."));
     for (auto i = here.from; i < here.to; ++i) {
-        const auto& l = course->lessons[i];
-        m.rows.push_back({callback_button(std::string(state_icon(l.state)) + " " + truncate_text(l.title, 50),
-            screen_callback_data("lesson", *id) + "_" + std::to_string(course_id) + "_" +
-                std::to_string(l.id))});
+        const auto& lesson = course->lessons[i];
+        reply.rows.push_back(
+            {callback_button(std::string(state_icon(lesson.state)) + " " + truncate_text(lesson.title, 50),
+                screen_callback_data("lesson", *id) + "_" + std::to_string(course_id) + "_" +
+                    std::to_string(lesson.id))});
     }
     const auto pages = screen_callback_data("lessons", *id) + "_" + std::to_string(course_id) + "_";
-    m.rows.push_back(pagination_row(v, here, pages, screen_callback_data("student", *id)));
-    co_return response::edit_or_send(update, std::move(m));
+    reply.rows.push_back(pagination_row(tr, here, pages, screen_callback_data("student", *id)));
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 // "staff_lesson_<student>_<course>_<lesson>"
 async::task<response> show_access_details(
     bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto id = pressed.uuid_at(2);
     const auto course_id = pressed.number_at(3);
     const auto lesson_id = pressed.number_at(4);
     if (!id)
-        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+        co_return response::edit_or_send(update, gateway_error_message(tr, "not_found"));
     staff_api gateway(ctx.gateway, update.account->user_id);
-    const auto why = co_await gateway.explain_access(*id, course_id, lesson_id, v.language());
+    const auto why = co_await gateway.explain_access(*id, course_id, lesson_id, tr.language());
     if (!why)
-        co_return response::edit_or_send(update, gateway_error_message(v, why.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(tr, why.error_code));
 
     const auto callback_suffix =
         "_" + encode_short_uuid(*id) + "_" + std::to_string(course_id) + "_" + std::to_string(lesson_id);
-    message m;
-    m.html = access_details_text(v, *why);
+    message reply;
+    reply.html = access_details_text(tr, *why);
     if (staff_permissions(update).can_edit(course_id))
-        m.rows.push_back(
-            {why->open ? callback_button("🔒 " + v.text(say("Lock")), "staff_close" + callback_suffix)
-                       : callback_button("🔓 " + v.text(say("Unlock")), "staff_open" + callback_suffix)});
-    m.rows.push_back({callback_button(v.text(say("Back")),
-                          screen_callback_data("lessons", *id) + "_" + std::to_string(course_id)),
-        callback_button("🔄 " + v.text(say("Refresh")), "staff_lesson" + callback_suffix)});
-    co_return response::edit_or_send(update, std::move(m));
+        reply.rows.push_back(
+            {why->open ? callback_button("🔒 " + tr.text(say("Lock")), "staff_close" + callback_suffix)
+                       : callback_button("🔓 " + tr.text(say("Unlock")), "staff_open" + callback_suffix)});
+    reply.rows.push_back({callback_button(tr.text(say("Back")),
+                              screen_callback_data("lessons", *id) + "_" + std::to_string(course_id)),
+        callback_button("🔄 " + tr.text(say("Refresh")), "staff_lesson" + callback_suffix)});
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 } // namespace coursegate::telegram_bot

@@ -14,12 +14,12 @@ std::string conversation_html(const update_context& update, const nlohmann::json
 {
     std::string out;
     const auto& all = question.at("messages");
-    for (auto m = all.rbegin(); m != all.rend(); ++m) {
-        const auto text = m->value("text", "");
+    for (auto entry = all.rbegin(); entry != all.rend(); ++entry) {
+        const auto text = entry->value("text", "");
         if (!out.empty() && count_characters(out) + count_characters(text) > max_message_length / 2)
             return "…\n\n" + out;
-        const auto writer =
-            m->value("is_answer", false) ? update.tr.text(say("Your answer")) : question.value("asker", "");
+        const auto writer = entry->value("is_answer", false) ? update.tr.text(say("Your answer"))
+                                                             : question.value("asker", "");
         out = bold_title_html(writer) + "\n" + escape_html(text) + "\n\n" + out;
     }
     return out;
@@ -38,10 +38,10 @@ async::task<response> begin_support_reply(bot_context& ctx, const update_context
     const auto found = co_await ctx.gateway.call(std::move(call));
     if (!found.is_ok())
         co_return response(support_error_message(update.tr, found));
-    message m{conversation_html(update, found.body) +
-              translate_html(update.tr, say("Send your reply as a single message."))};
-    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
-    response out(std::move(m));
+    message reply{conversation_html(update, found.body) +
+                  translate_html(update.tr, say("Send your reply as a single message."))};
+    reply.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    response out(std::move(reply));
     const nlohmann::json known{{"id", id}, {"seen", found.body.at("messages").size()}};
     await_input(out, update, "reply.text", known.dump());
     co_return out;
@@ -61,14 +61,15 @@ async::task<response> send_support_reply(bot_context& ctx, const update_context&
     call.actor_id = update.account->user_id;
     call.key = update.idempotency_key();
     const auto sent = co_await ctx.gateway.call(std::move(call));
-    auto m = sent.is_ok() ? message{translate_html(update.tr, say("Reply sent."))}
-                          : support_error_message(update.tr, sent);
+    auto confirmation = sent.is_ok() ? message{translate_html(update.tr, say("Reply sent."))}
+                                     : support_error_message(update.tr, sent);
     if (sent.is_ok() && !sent.body.at("waiting_since").is_null()) {
-        m.html += " " + translate_html(update.tr, say("A new message arrived while you were typing."));
-        m.rows.push_back({callback_button(
+        confirmation.html +=
+            " " + translate_html(update.tr, say("A new message arrived while you were typing."));
+        confirmation.rows.push_back({callback_button(
             update.tr.text(say("Reply here")), "reply_" + encode_short_uuid(base::parse_uuid(id).value()))});
     }
-    response out(std::move(m));
+    response out(std::move(confirmation));
     if (sent.status != 400)
         clear_prompt(out, update);
     co_return out;

@@ -29,15 +29,16 @@ void greet_linked_user(db::transaction& tx, const bot_context& ctx, const base::
     if (reach.empty())
         return;
     const texts::localizer tr(ctx.texts, load_subscriber(tx, user_id).locale);
-    new_message m;
-    m.bot = *std::ranges::find_first_of(names, reach);
-    m.chat_id = link->telegram_id;
-    m.key = "linked/" + std::to_string(link->telegram_id) + "/" + base::to_iso8601(link->linked_at);
-    m.content.html = account_linked_text(tr, link->first_name);
-    add_first_step(tx, ctx, *std::ranges::find(ctx.bots, m.bot, &bot::name), tr, user_id, m.content);
-    m.content.rows.push_back({callback_button(tr.text(texts::say("Home")), "courses")});
-    add_join_buttons(tx, tr, user_id, std::nullopt, m.content);
-    telegram_bot::enqueue_messages(tx, {m});
+    new_message outgoing;
+    outgoing.bot = *std::ranges::find_first_of(names, reach);
+    outgoing.chat_id = link->telegram_id;
+    outgoing.key = "linked/" + std::to_string(link->telegram_id) + "/" + base::to_iso8601(link->linked_at);
+    outgoing.content.html = account_linked_text(tr, link->first_name);
+    add_first_step(
+        tx, ctx, *std::ranges::find(ctx.bots, outgoing.bot, &bot::name), tr, user_id, outgoing.content);
+    outgoing.content.rows.push_back({callback_button(tr.text(texts::say("Home")), "courses")});
+    add_join_buttons(tx, tr, user_id, std::nullopt, outgoing.content);
+    telegram_bot::enqueue_messages(tx, {outgoing});
 }
 
 } // namespace coursegate::telegram_bot

@@ -47,24 +47,24 @@ std::vector<button> home_row(const update_context& update)
 }
 
 // Adds a link to the page that unlinks accounts; without a site only staff can unlink.
-void add_linked_accounts_button(const bot_context& ctx, const update_context& update, message& m)
+void add_linked_accounts_button(const bot_context& ctx, const update_context& update, message& message)
 {
     if (!ctx.site.empty())
-        m.rows.push_back({{update.tr.text(say("Manage linked accounts")), button::kind::link,
+        message.rows.push_back({{update.tr.text(say("Manage linked accounts")), button::kind::link,
             ctx.site + "/profile/identities"}});
 }
 
-response reply_with_prompt(const update_context& update, std::string_view step, message m)
+response reply_with_prompt(const update_context& update, std::string_view step, message message)
 {
-    auto out = response::edit_or_send(update, std::move(m));
+    auto out = response::edit_or_send(update, std::move(message));
     await_input(out, update, std::string(step));
     return out;
 }
 
 // Replies and ends the active prompt.
-response reply_and_clear_prompt(const update_context& update, message m)
+response reply_and_clear_prompt(const update_context& update, message message)
 {
-    auto out = response::edit_or_send(update, std::move(m));
+    auto out = response::edit_or_send(update, std::move(message));
     clear_prompt(out, update);
     return out;
 }
@@ -78,11 +78,11 @@ std::string code_address(const update_context& update)
 }
 
 // Always a new message: after "Resend code", an edit would change nothing.
-response ask_for_code(const update_context& update, message m, const std::string& email)
+response ask_for_code(const update_context& update, message message, const std::string& email)
 {
-    m.rows.push_back({callback_button(update.tr.text(say("Resend code")), "link_resend")});
-    m.rows.push_back({other_methods_button(update)});
-    response out(std::move(m));
+    message.rows.push_back({callback_button(update.tr.text(say("Resend code")), "link_resend")});
+    message.rows.push_back({other_methods_button(update)});
+    response out(std::move(message));
     if (!email.empty())
         await_input(out, update, std::string(code_step), nlohmann::json{{"email", email}}.dump());
     return out;
@@ -92,20 +92,21 @@ response ask_for_code(const update_context& update, message m, const std::string
 
 message already_linked_message(const bot_context& ctx, const update_context& update)
 {
-    message m{update.tr.text(say("This Telegram account is already linked to your account on the site."))};
-    m.rows.push_back(home_row(update));
+    message reply{
+        update.tr.text(say("This Telegram account is already linked to your account on the site."))};
+    reply.rows.push_back(home_row(update));
     if (!ctx.site.empty())
-        m.rows.push_back({other_account_button(update)});
-    add_linked_accounts_button(ctx, update, m);
-    return m;
+        reply.rows.push_back({other_account_button(update)});
+    add_linked_accounts_button(ctx, update, reply);
+    return reply;
 }
 
-void add_sign_in_buttons(message& m, const update_context& update, const link_options& there)
+void add_sign_in_buttons(message& message, const update_context& update, const link_options& there)
 {
     if (!there.stepik_page.empty())
-        m.rows.push_back({url_button(update.tr.text(say("Sign in with Stepik")), there.stepik_page)});
+        message.rows.push_back({url_button(update.tr.text(say("Sign in with Stepik")), there.stepik_page)});
     if (!there.page.empty())
-        m.rows.push_back({url_button(update.tr.text(say("Sign in on the site")), there.page)});
+        message.rows.push_back({url_button(update.tr.text(say("Sign in on the site")), there.page)});
 }
 
 // For a person who has an account, and wants to add Stepik or another account to it.
@@ -118,47 +119,47 @@ message second_sign_in_message(const update_context& update, link_options there,
                    ? say("Ask a site admin to link your Stepik account.")
                    : say("Connect Stepik once so we can see which lessons you have passed.");
     }
-    message m{update.tr.text(text)};
-    add_sign_in_buttons(m, update, there);
-    m.rows.push_back(home_row(update));
-    return m;
+    message reply{update.tr.text(text)};
+    add_sign_in_buttons(reply, update, there);
+    reply.rows.push_back(home_row(update));
+    return reply;
 }
 
 message link_options_message(const update_context& update, const link_options& there)
 {
-    message m;
+    message reply;
     const bool any = !there.page.empty() || there.can_link_by_email || there.can_link_by_phone;
     // The bot cannot finish by itself: somebody else may have signed in with this person's link.
-    m.html = update.tr.text(
+    reply.html = update.tr.text(
         there.has_return_link
             ? say("One step is left. Go back to the page where you signed in, and tap “Return to Telegram”. If you have closed it, sign in again below.")
             : say("Link your account to see your lessons and videos here."));
-    add_sign_in_buttons(m, update, there);
+    add_sign_in_buttons(reply, update, there);
     if (there.can_link_by_email)
-        m.rows.push_back({callback_button(update.tr.text(say("Get a code by email")), "link_email")});
+        reply.rows.push_back({callback_button(update.tr.text(say("Get a code by email")), "link_email")});
     if (there.can_link_by_phone)
-        m.rows.push_back({callback_button(update.tr.text(say("Share my phone number")), "link_phone")});
+        reply.rows.push_back({callback_button(update.tr.text(say("Share my phone number")), "link_phone")});
     if (!any)
-        m.html += "\n\n" + update.tr.text(say("Ask the course author for an invite link to this chat."));
-    m.rows.push_back({callback_button(update.tr.text(say("Just browse courses")), "courses")});
-    return m;
+        reply.html += "\n\n" + update.tr.text(say("Ask the course author for an invite link to this chat."));
+    reply.rows.push_back({callback_button(update.tr.text(say("Just browse courses")), "courses")});
+    return reply;
 }
 
 response ask_for_email(const update_context& update, std::string_view sentence)
 {
-    message m{update.tr.text(sentence)};
-    m.rows.push_back({other_methods_button(update)});
-    return reply_with_prompt(update, email_step, std::move(m));
+    message reply{update.tr.text(sentence)};
+    reply.rows.push_back({other_methods_button(update)});
+    return reply_with_prompt(update, email_step, std::move(reply));
 }
 
 // Telegram's contact button replaces the keyboard, so this must be a new message.
 response ask_for_phone(const update_context& update)
 {
-    message m{update.tr.text(
+    message reply{update.tr.text(
         say("Tap the button below the message field. I will look up your phone number in the student "
             "list."))};
-    m.rows.push_back({{update.tr.text(say("Share my phone number")), button::kind::contact, ""}});
-    return response(std::move(m));
+    reply.rows.push_back({{update.tr.text(say("Share my phone number")), button::kind::contact, ""}});
+    return response(std::move(reply));
 }
 
 std::string merge_consequences(const update_context& update, const std::vector<std::string>& ending_methods)
@@ -183,32 +184,34 @@ std::string merge_consequences(const update_context& update, const std::vector<s
 // control.
 message confirm_account_message(const update_context& update, const link_result& done, proof_kind by)
 {
-    message m{update.tr.text(done.offered.size() == 1
-                                 ? say("Is this your account?")
-                                 : say("Are these your accounts? I will merge them into one."))};
-    for (const auto& a : done.offered) {
-        const auto both = a.name.empty() || a.email.empty() ? a.name + a.email : a.name + ", " + a.email;
-        const auto maker = a.is_self_registered ? say("Created by the account owner.")
-                           : a.made_by.empty()  ? say("Created by the school.")
-                                                : say("Created by {who}.");
-        m.html += "\n\n" + (both.empty() ? std::string() : "<b>" + escape_html(both) + "</b>\n") +
-                  update.tr.text(maker, {{"who", escape_html(a.made_by)}});
-        if (a.has_stepik)
-            m.html += " " + update.tr.text(say("It is linked to Stepik."));
-        for (const auto& title : a.purchases | std::views::take(3))
-            m.html += " " + update.tr.text(say("It has a purchase in “{course}”."),
-                                {{"course", escape_truncated(title, 80)}});
+    message reply{update.tr.text(done.offered.size() == 1
+                                     ? say("Is this your account?")
+                                     : say("Are these your accounts? I will merge them into one."))};
+    for (const auto& account : done.offered) {
+        const auto both = account.name.empty() || account.email.empty() ? account.name + account.email
+                                                                        : account.name + ", " + account.email;
+        const auto maker = account.is_self_registered ? say("Created by the account owner.")
+                           : account.made_by.empty()  ? say("Created by the school.")
+                                                      : say("Created by {who}.");
+        reply.html += "\n\n" + (both.empty() ? std::string() : "<b>" + escape_html(both) + "</b>\n") +
+                      update.tr.text(maker, {{"who", escape_html(account.made_by)}});
+        if (account.has_stepik)
+            reply.html += " " + update.tr.text(say("It is linked to Stepik."));
+        for (const auto& title : account.purchases | std::views::take(3))
+            reply.html += " " + update.tr.text(say("It has a purchase in “{course}”."),
+                                    {{"course", escape_truncated(title, 80)}});
     }
-    m.html += "\n\n" +
-              update.tr.text(say(
-                  "Confirm only if you recognize these details. Your lessons and purchases will be saved to "
-                  "this account."));
+    reply.html +=
+        "\n\n" +
+        update.tr.text(
+            say("Confirm only if you recognize these details. Your lessons and purchases will be saved to "
+                "this account."));
     if (by == proof_kind::token && done.offered.size() > 1)
-        m.html += "\n\n" + merge_consequences(update, done.ending_methods);
-    m.rows.push_back({callback_button(
+        reply.html += "\n\n" + merge_consequences(update, done.ending_methods);
+    reply.rows.push_back({callback_button(
         update.tr.text(say("Yes, this is me")), std::string(confirmation_prefix) + done.question)});
-    m.rows.push_back({callback_button(update.tr.text(say("No, this is not me")), "link")});
-    return m;
+    reply.rows.push_back({callback_button(update.tr.text(say("No, this is not me")), "link")});
+    return reply;
 }
 
 // ---- Results ----
@@ -216,64 +219,65 @@ message confirm_account_message(const update_context& update, const link_result&
 response link_result_reply(
     const bot_context& ctx, const update_context& update, const link_result& done, proof_kind by)
 {
-    message m;
+    message reply;
     switch (done.status) {
     case link_status::linked:
-        m.html = account_linked_text(update.tr, done.first_name);
-        m.rows.push_back(home_row(update));
+        reply.html = account_linked_text(update.tr, done.first_name);
+        reply.rows.push_back(home_row(update));
         break;
     case link_status::needs_confirmation:
-        m = confirm_account_message(update, done, by);
+        reply = confirm_account_message(update, done, by);
         break;
     case link_status::already_linked:
-        m = already_linked_message(ctx, update);
+        reply = already_linked_message(ctx, update);
         break;
     case link_status::wrong_code:
-        m.html = update.tr.text(say("Incorrect code. Enter the 8-digit code from the most recent email."));
-        return ask_for_code(update, std::move(m), code_address(update));
+        reply.html =
+            update.tr.text(say("Incorrect code. Enter the 8-digit code from the most recent email."));
+        return ask_for_code(update, std::move(reply), code_address(update));
     case link_status::invalid_proof:
         if (by == proof_kind::phone)
-            m.html = update.tr.text(
+            reply.html = update.tr.text(
                 say("No new student has this phone number. If you have already used the site, link "
                     "Telegram there. Otherwise, ask the course author to add your number."));
         else if (by == proof_kind::question)
-            m.html = update.tr.text(
+            reply.html = update.tr.text(
                 say("This confirmation has expired. Open the link or share your phone number again."));
         else if (by == proof_kind::code) {
-            m.html = update.tr.text(say("This verification code is no longer valid. Request a new one."));
-            return ask_for_code(update, std::move(m), code_address(update));
+            reply.html = update.tr.text(say("This verification code is no longer valid. Request a new one."));
+            return ask_for_code(update, std::move(reply), code_address(update));
         }
         else {
-            m.html = update.tr.text(say(
+            reply.html = update.tr.text(say(
                 "This link has expired or was already used. To finish, sign in again with the button below."));
-            m.rows.push_back({callback_button(
+            reply.rows.push_back({callback_button(
                 update.tr.text(say("Sign in again")), update.account ? "link_other" : "link")});
             break;
         }
-        m.rows.push_back(
+        reply.rows.push_back(
             update.account ? home_row(update) : std::vector<button>{other_methods_button(update)});
         break;
     case link_status::email_unusable:
-        m.html = update.tr.text(
+        reply.html = update.tr.text(
             say("This email address cannot be used to sign in here. Please use another method."));
-        m.rows.push_back({other_methods_button(update)});
+        reply.rows.push_back({other_methods_button(update)});
         break;
     case link_status::telegram_taken:
-        m.html = update.tr.text(say(
+        reply.html = update.tr.text(say(
             "You seem to have two accounts: one here in Telegram, and another on the site. Merge them to have all your lessons and purchases in one. If that does not work here, you can merge them on the site, under Linked accounts."));
-        m.rows.push_back({callback_button(update.tr.text(say("Merge my accounts")), "link_other")});
-        add_linked_accounts_button(ctx, update, m);
-        m.rows.push_back(home_row(update));
+        reply.rows.push_back({callback_button(update.tr.text(say("Merge my accounts")), "link_other")});
+        add_linked_accounts_button(ctx, update, reply);
+        reply.rows.push_back(home_row(update));
         break;
     case link_status::account_taken:
-        m.html = update.tr.text(
+        reply.html = update.tr.text(
             say("Your account on the site is linked to a different Telegram account. Unlink that one, then "
                 "try again."));
-        add_linked_accounts_button(ctx, update, m);
-        m.rows.push_back({other_methods_button(update)});
+        add_linked_accounts_button(ctx, update, reply);
+        reply.rows.push_back({other_methods_button(update)});
         break;
     }
-    return reply_and_clear_prompt(update, std::move(m));
+    return reply_and_clear_prompt(update, std::move(reply));
 }
 
 // The result of a proof, with buttons for the video and the channels of the linked account.
@@ -286,17 +290,17 @@ async::task<response> link_with_proof(
     if (done.status != link_status::linked && done.status != link_status::already_linked)
         co_return out;
     out.replies.front().content = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto m = out.replies.front().content;
+        auto reply = out.replies.front().content;
         const auto who = find_student_by_telegram(tx, update.update.from.id);
         if (!who)
-            return m;
+            return reply;
         if (done.lesson_id != 0 && !ctx.site.empty()) // its page waits for a course that is still being read
-            m.rows.insert(m.rows.begin(),
+            reply.rows.insert(reply.rows.begin(),
                 std::vector{play_button(ctx, 0, done.lesson_id, false, "▶️ " + update.tr.text(say("Watch")))});
         else if (done.status == link_status::linked)
-            add_first_step(tx, ctx, update.bot, update.tr, who->user_id, m);
-        add_join_buttons(tx, update.tr, who->user_id, std::nullopt, m);
-        return m;
+            add_first_step(tx, ctx, update.bot, update.tr, who->user_id, reply);
+        add_join_buttons(tx, update.tr, who->user_id, std::nullopt, reply);
+        return reply;
     });
     co_return out;
 }
@@ -307,9 +311,10 @@ response ask_for_email_again(const update_context& update, const input::error_me
     texts::values values;
     for (const auto& [placeholder, value] : wrong.values)
         values.emplace_back(placeholder, escape_html(value));
-    message m{update.tr.text(wrong.text, values) + "\n\n" + update.tr.text(say("Please enter it again."))};
-    m.rows.push_back({other_methods_button(update)});
-    return reply_with_prompt(update, email_step, std::move(m));
+    message reply{
+        update.tr.text(wrong.text, values) + "\n\n" + update.tr.text(say("Please enter it again."))};
+    reply.rows.push_back({other_methods_button(update)});
+    return reply_with_prompt(update, email_step, std::move(reply));
 }
 
 async::task<response> request_code(bot_context& ctx, const update_context& update, std::string address)
@@ -319,34 +324,35 @@ async::task<response> request_code(bot_context& ctx, const update_context& updat
         co_return ask_for_email_again(update, email.error);
     const auto done = co_await send_verification_code(
         ctx.gateway, update.update.from, *email.value, update.tr.language(), update.idempotency_key());
-    message m;
+    message reply;
     switch (done) {
     case code_email_status::invalid_email:
         co_return ask_for_email(update, email_prompt);
     case code_email_status::accepted:
-        m.html = update.tr.text(say("A verification code is on its way to {email}. Enter the 8-digit "
-                                    "code here within 10 minutes."),
+        reply.html = update.tr.text(say("A verification code is on its way to {email}. Enter the 8-digit "
+                                        "code here within 10 minutes."),
             {{"email", escape_keeping_links(*email.value)}});
-        co_return ask_for_code(update, std::move(m), *email.value);
+        co_return ask_for_code(update, std::move(reply), *email.value);
     case code_email_status::rate_limited:
-        m.html = update.tr.text(say("Too many codes requested. Try again in an hour or use another method."));
+        reply.html =
+            update.tr.text(say("Too many codes requested. Try again in an hour or use another method."));
         break;
     case code_email_status::email_disabled:
-        m.html = update.tr.text(say("I cannot send emails right now. Please use another method."));
+        reply.html = update.tr.text(say("I cannot send emails right now. Please use another method."));
         break;
     }
-    m.rows.push_back({other_methods_button(update)});
-    co_return reply_and_clear_prompt(update, std::move(m));
+    reply.rows.push_back({other_methods_button(update)});
+    co_return reply_and_clear_prompt(update, std::move(reply));
 }
 
 } // namespace
 
 response private_chat_only_reply(const update_context& update)
 {
-    message m{update.tr.text(say("Others can read this chat. Please send me a direct message."))};
-    m.rows.push_back(
+    message reply{update.tr.text(say("Others can read this chat. Please send me a direct message."))};
+    reply.rows.push_back(
         {{update.tr.text(say("Message me")), button::kind::link, "https://t.me/" + update.bot.username}});
-    return response(std::move(m));
+    return response(std::move(reply));
 }
 
 response link_options_reply(const update_context& update, const link_options& there)

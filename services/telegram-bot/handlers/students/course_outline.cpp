@@ -26,30 +26,30 @@ outlined_lesson to_outlined_lesson(const courses::visible_lesson& lesson)
     return out;
 }
 
-std::string module_title(const courses::lesson& l)
+std::string module_title(const courses::lesson& lesson)
 {
-    return l.module_title.empty() ? std::to_string(l.module_id) : l.module_title;
+    return lesson.module_title.empty() ? std::to_string(lesson.module_id) : lesson.module_title;
 }
 
 } // namespace
 
-std::string_view lesson_icon(const outlined_lesson& l)
+std::string_view lesson_icon(const outlined_lesson& lesson)
 {
-    switch (l.state) {
+    switch (lesson.state) {
     case display_state::open:
-        return l.is_passed ? "✅" : "🔓";
+        return lesson.is_passed ? "✅" : "🔓";
     case display_state::unlocking:
         return "⏳";
     case display_state::locked:
         break;
     }
-    return l.lacks_video ? "▫️" : "🔒";
+    return lesson.lacks_video ? "▫️" : "🔒";
 }
 
 const outlined_module* outline::find_module(std::int64_t id) const
 {
-    const auto found =
-        std::find_if(modules.begin(), modules.end(), [&](const outlined_module& m) { return m.id == id; });
+    const auto found = std::find_if(modules.begin(), modules.end(),
+        [&](const outlined_module& course_module) { return course_module.id == id; });
     return found == modules.end() ? nullptr : &*found;
 }
 
@@ -79,16 +79,16 @@ lesson_card build_lesson_card(const texts::localizer& localizer, const courses::
     return out;
 }
 
-outline build_outline(
-    const texts::localizer& localizer, const courses::student_snapshot& all, const courses::student_course& c)
+outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& all,
+    const courses::student_course& course)
 {
     outline out;
-    out.course_id = c.course.id;
-    out.title = c.course.name();
-    out.end = courses::access_expiry_text(localizer, c);
-    out.stepik_benefit = courses::stepik_benefit_text(localizer, c);
-    out.certificate = courses::make_certificate_view(localizer, c.certificate);
-    courses::for_each_lesson(all, c, [&](const courses::visible_lesson& lesson) {
+    out.course_id = course.course.id;
+    out.title = course.course.name();
+    out.end = courses::access_expiry_text(localizer, course);
+    out.stepik_benefit = courses::stepik_benefit_text(localizer, course);
+    out.certificate = courses::make_certificate_view(localizer, course.certificate);
+    courses::for_each_lesson(all, course, [&](const courses::visible_lesson& lesson) {
         const auto& about = lesson.trail.lesson;
         if (out.modules.empty() || out.modules.back().id != about.module_id) {
             auto& m = out.modules.emplace_back();
@@ -104,15 +104,15 @@ outline build_outline(
 }
 
 std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
-    const courses::student_snapshot& all, const courses::student_course& c, std::int64_t lesson_id)
+    const courses::student_snapshot& all, const courses::student_course& course, std::int64_t lesson_id)
 {
     std::optional<lesson_card> out;
-    if (!c.syllabus->index_by_lesson.contains(lesson_id))
+    if (!course.syllabus->index_by_lesson.contains(lesson_id))
         return out;
-    const auto shown_id = courses::lesson_or_successor(*c.syllabus, lesson_id);
+    const auto shown_id = courses::lesson_or_successor(*course.syllabus, lesson_id);
     std::int64_t module_id = 0;
     std::size_t position = 0;
-    courses::for_each_lesson(all, c, [&](const courses::visible_lesson& lesson) {
+    courses::for_each_lesson(all, course, [&](const courses::visible_lesson& lesson) {
         position = lesson.trail.lesson.module_id == module_id ? position + 1 : 0;
         module_id = lesson.trail.lesson.module_id;
         if (lesson.trail.lesson.id != shown_id)

@@ -26,7 +26,7 @@ struct outlined_lesson
 };
 
 // ✅ passed and unlocked, 🔓 unlocked, ⏳ unlocking, 🔒 locked, ▫️ no video yet
-std::string_view lesson_icon(const outlined_lesson& l);
+std::string_view lesson_icon(const outlined_lesson& lesson);
 
 struct outlined_module
 {
@@ -71,11 +71,11 @@ struct outline
 };
 
 outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& all,
-    const courses::student_course& c);
+    const courses::student_course& course);
 
 // Returns nullopt if the course does not have the lesson (any more).
 std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
-    const courses::student_snapshot& all, const courses::student_course& c, std::int64_t lesson_id);
+    const courses::student_snapshot& all, const courses::student_course& course, std::int64_t lesson_id);
 
 // The same for a lesson that is already evaluated; the caller sets `position`.
 lesson_card build_lesson_card(const texts::localizer& localizer, const courses::visible_lesson& lesson);

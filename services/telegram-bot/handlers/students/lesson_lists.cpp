@@ -24,14 +24,14 @@ struct video_entry
 };
 
 // The newest first.
-std::vector<video_entry> list_unlocked_videos(const update_context& update, const visible_courses& s)
+std::vector<video_entry> list_unlocked_videos(const update_context& update, const visible_courses& visible)
 {
     std::vector<video_entry> out;
-    for (const auto* c : s.courses_of(update.bot))
-        for (auto& m : build_outline(update.tr, s.view, *c).modules)
+    for (const auto* course : visible.courses_of(update.bot))
+        for (auto& m : build_outline(update.tr, visible.view, *course).modules)
             for (auto& l : m.lessons)
                 if (l.state == display_state::open)
-                    out.push_back({c->course.id, std::move(l)});
+                    out.push_back({course->course.id, std::move(l)});
     std::stable_sort(out.begin(), out.end(),
         [](const video_entry& a, const video_entry& b) { return a.lesson.opened_at > b.lesson.opened_at; });
     return out;
@@ -48,18 +48,18 @@ struct lock_reason
 };
 
 std::vector<lock_reason> group_lock_reasons(
-    const update_context& update, const visible_courses& s, const courses::student_course& c)
+    const update_context& update, const visible_courses& visible, const courses::student_course& course)
 {
     std::vector<lock_reason> out;
-    courses::for_each_lesson(s.view, c, [&](const courses::visible_lesson& lesson) {
+    courses::for_each_lesson(visible.view, course, [&](const courses::visible_lesson& lesson) {
         if (lesson.seen == display_state::open)
             return;
         const auto written =
             lesson.trail.decision ? lesson.trail.decision->message_to_student.value_or("") : std::string();
         const bool has_date = lesson.trail.current_verdict.not_before.has_value();
-        const auto same = std::find_if(out.begin(), out.end(), [&](const lock_reason& r) {
-            return r.at == lesson.at && r.written == written && r.has_date == has_date &&
-                   r.first.lesson.state == lesson.seen;
+        const auto same = std::find_if(out.begin(), out.end(), [&](const lock_reason& reason) {
+            return reason.at == lesson.at && reason.written == written && reason.has_date == has_date &&
+                   reason.first.lesson.state == lesson.seen;
         });
         if (same != out.end())
             ++same->others;
@@ -67,41 +67,43 @@ std::vector<lock_reason> group_lock_reasons(
             out.push_back({lesson.at, written, has_date, build_lesson_card(update.tr, lesson)});
     });
     // First the lessons that the student can act on, then those being unlocked.
-    std::stable_sort(out.begin(), out.end(), [](const lock_reason& a, const lock_reason& b) {
-        const auto rank = [](const lock_reason& r) {
-            return !r.first.link.empty() && !r.first.to_author        ? 0
-                   : r.first.lesson.state == display_state::unlocking ? 1
-                                                                      : 2;
+    std::stable_sort(out.begin(), out.end(), [](const lock_reason& left, const lock_reason& right) {
+        const auto rank = [](const lock_reason& reason) {
+            return !reason.first.link.empty() && !reason.first.to_author   ? 0
+                   : reason.first.lesson.state == display_state::unlocking ? 1
+                                                                           : 2;
         };
-        return rank(a) < rank(b);
+        return rank(left) < rank(right);
     });
     return out;
 }
 
-std::string lock_reason_text(const update_context& update, const lock_reason& r)
+std::string lock_reason_text(const update_context& update, const lock_reason& reason)
 {
-    auto out = "\n\n" + std::string(lesson_icon(r.first.lesson)) + " " + escape_html(r.first.sentence);
-    if (!r.first.action.empty())
-        out += "\n👉 " + next_action_text(r.first);
-    if (r.others > 0)
+    auto out =
+        "\n\n" + std::string(lesson_icon(reason.first.lesson)) + " " + escape_html(reason.first.sentence);
+    if (!reason.first.action.empty())
+        out += "\n👉 " + next_action_text(reason.first);
+    if (reason.others > 0)
         out += "\n<i>" +
                escape_html(update.tr.plural(say("{n} more lesson is locked for the same reason."),
-                   say("{n} more lessons are locked for the same reason."), r.others)) +
+                   say("{n} more lessons are locked for the same reason."), reason.others)) +
                "</i>";
     return out;
 }
 
-std::string no_unlocked_videos_text(const update_context& update, const visible_courses& s)
+std::string no_unlocked_videos_text(const update_context& update, const visible_courses& visible)
 {
     std::string out;
-    for (const auto* c : s.courses_of(update.bot))
-        if (c->closure)
-            out += (out.empty() ? "" : "\n") +
-                   escape_html(courses::explain_closure(update.tr, c->course, *c->closure).sentence);
-        else if (const auto since = courses::access_expired_at(*c, update.tr.now()))
+    for (const auto* course : visible.courses_of(update.bot))
+        if (course->closure)
+            out +=
+                (out.empty() ? "" : "\n") +
+                escape_html(courses::explain_closure(update.tr, course->course, *course->closure).sentence);
+        else if (const auto since = courses::access_expired_at(*course, update.tr.now()))
             out += (out.empty() ? "" : "\n") +
                    translate_html(update.tr, say("Access to the videos in “{course}” expired on {date}."),
-                       {{"course", c->course.name()}, {"date", update.tr.format_day(*since)}});
+                       {{"course", course->course.name()}, {"date", update.tr.format_day(*since)}});
     return !out.empty()
                ? out
                : translate_html(update.tr,
@@ -110,11 +112,11 @@ std::string no_unlocked_videos_text(const update_context& update, const visible_
 
 // For a person without known progress: the menu explains why and shows the courses.
 async::task<response> no_progress_reply(
-    bot_context& ctx, const update_context& update, const visible_courses& s)
+    bot_context& ctx, const update_context& update, const visible_courses& visible)
 {
     if (!update.account)
         co_return co_await show_link_options(ctx, update);
-    co_return response::edit_or_send(update, main_menu(ctx, update, s));
+    co_return response::edit_or_send(update, main_menu(ctx, update, visible));
 }
 
 } // namespace
@@ -131,14 +133,14 @@ async::task<response> search_lessons(bot_context& ctx, const update_context& upd
     unknown.rows.push_back({callback_button(update.tr.text(say("Help")), "help")});
     if (length > 100)
         co_return offer_to_send(update, response(std::move(unknown)));
-    const auto s = co_await find_visible_courses(ctx, update);
+    const auto visible = co_await find_visible_courses(ctx, update);
     message out{"🔎 " + translate_html(update.tr, say("Lessons that match your message:"))};
-    for (const auto* c : s.courses_of(update.bot))
-        for (const auto& m : build_outline(update.tr, s.view, *c).modules)
-            for (const auto& l : m.lessons)
-                if (input::matches_search(l.title, update.update.text))
-                    out.rows.push_back({callback_button(std::string(lesson_icon(l)) + " " + l.title,
-                        make_callback_data("lesson", {c->course.id, l.id}))});
+    for (const auto* course : visible.courses_of(update.bot))
+        for (const auto& m : build_outline(update.tr, visible.view, *course).modules)
+            for (const auto& lesson : m.lessons)
+                if (input::matches_search(lesson.title, update.update.text))
+                    out.rows.push_back({callback_button(std::string(lesson_icon(lesson)) + " " + lesson.title,
+                        make_callback_data("lesson", {course->course.id, lesson.id}))});
     if (out.rows.empty())
         co_return offer_to_send(update, response(std::move(unknown)));
     if (out.rows.size() > page_size) {
@@ -152,15 +154,15 @@ async::task<response> search_lessons(bot_context& ctx, const update_context& upd
 
 async::task<response> show_my_videos(bot_context& ctx, const update_context& update)
 {
-    const auto s = co_await find_visible_courses(ctx, update);
-    if (!s.is_own)
-        co_return co_await no_progress_reply(ctx, update, s);
-    const auto all = list_unlocked_videos(update, s);
-    if (all.empty() && find_next_step(update.tr, s.view, s.courses_of(update.bot)).renewal)
-        co_return response::edit_or_send(update, main_menu(ctx, update, s));
+    const auto visible = co_await find_visible_courses(ctx, update);
+    if (!visible.is_own)
+        co_return co_await no_progress_reply(ctx, update, visible);
+    const auto all = list_unlocked_videos(update, visible);
+    if (all.empty() && find_next_step(update.tr, visible.view, visible.courses_of(update.bot)).renewal)
+        co_return response::edit_or_send(update, main_menu(ctx, update, visible));
     message out;
     if (all.empty())
-        out.html = no_unlocked_videos_text(update, s);
+        out.html = no_unlocked_videos_text(update, visible);
     else
         out.html = "🎬 <b>" +
                    escape_html(update.tr.plural(say("{n} video unlocked"), say("{n} videos unlocked"),
@@ -180,16 +182,16 @@ async::task<response> show_my_videos(bot_context& ctx, const update_context& upd
 
 async::task<response> show_locked_lessons(bot_context& ctx, const update_context& update)
 {
-    const auto s = co_await find_visible_courses(ctx, update);
-    if (!s.is_own)
-        co_return co_await no_progress_reply(ctx, update, s);
-    const auto all = s.courses_of(update.bot);
+    const auto visible = co_await find_visible_courses(ctx, update);
+    if (!visible.is_own)
+        co_return co_await no_progress_reply(ctx, update, visible);
+    const auto all = visible.courses_of(update.bot);
     message out;
     std::size_t left_out = 0;
     for (const auto* c : all) {
         auto heading = all.size() > 1 ? "\n\n📚 " + bold_title_html(c->course.name()) : std::string();
-        for (const auto& r : group_lock_reasons(update, s, *c)) {
-            const auto paragraph = heading + lock_reason_text(update, r);
+        for (const auto& reason : group_lock_reasons(update, visible, *c)) {
+            const auto paragraph = heading + lock_reason_text(update, reason);
             if (count_characters(out.html) + count_characters(paragraph) > max_message_length - 200) {
                 ++left_out;
                 continue;
@@ -197,9 +199,9 @@ async::task<response> show_locked_lessons(bot_context& ctx, const update_context
             out.html += paragraph;
             heading.clear();
             if (out.rows.size() < page_size)
-                out.rows.push_back(
-                    {callback_button(std::string(lesson_icon(r.first.lesson)) + " " + r.first.lesson.title,
-                        make_callback_data("lesson", {r.first.course_id, r.first.lesson.id}))});
+                out.rows.push_back({callback_button(
+                    std::string(lesson_icon(reason.first.lesson)) + " " + reason.first.lesson.title,
+                    make_callback_data("lesson", {reason.first.course_id, reason.first.lesson.id}))});
         }
     }
     out.html = out.html.empty()
@@ -213,16 +215,16 @@ async::task<response> show_locked_lessons(bot_context& ctx, const update_context
 
 async::task<response> show_next_lesson(bot_context& ctx, const update_context& update)
 {
-    const auto s = co_await find_visible_courses(ctx, update);
-    if (!s.is_own)
-        co_return co_await no_progress_reply(ctx, update, s);
-    const auto next = find_next_step(update.tr, s.view, s.courses_of(update.bot));
+    const auto visible = co_await find_visible_courses(ctx, update);
+    if (!visible.is_own)
+        co_return co_await no_progress_reply(ctx, update, visible);
+    const auto next = find_next_step(update.tr, visible.view, visible.courses_of(update.bot));
     if (next.lesson)
-        co_return response::edit_or_send(update, lesson_card_message(ctx, update, s, *next.lesson));
+        co_return response::edit_or_send(update, lesson_card_message(ctx, update, visible, *next.lesson));
     if (next.renewal)
-        co_return response::edit_or_send(update, main_menu(ctx, update, s));
-    const bool has_passed_all = std::ranges::all_of(s.courses_of(update.bot), [&](const auto* course) {
-        const auto progress = build_outline(update.tr, s.view, *course).progress;
+        co_return response::edit_or_send(update, main_menu(ctx, update, visible));
+    const bool has_passed_all = std::ranges::all_of(visible.courses_of(update.bot), [&](const auto* course) {
+        const auto progress = build_outline(update.tr, visible.view, *course).progress;
         return !progress.counts_videos && progress.passed == progress.passable;
     });
     message out;

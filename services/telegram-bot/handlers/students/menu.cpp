@@ -25,38 +25,43 @@ std::string icon_legend(const update_context& update)
 }
 
 // "Basics · 3/5"; without tasks, or for an unlinked user, the title alone.
-std::string title_with_progress(const std::string& title, const courses::progress_count& p, bool is_own)
+std::string title_with_progress(
+    const std::string& title, const courses::progress_count& progress, bool is_own)
 {
     const auto name = truncate_text(title, 45);
-    if (!is_own || p.passable == 0)
+    if (!is_own || progress.passable == 0)
         return name;
-    const auto done = std::to_string(p.passed) + "/" + std::to_string(p.passable);
-    return (p.passed == p.passable ? "✅ " : "") + name + " · " + done;
+    const auto done = std::to_string(progress.passed) + "/" + std::to_string(progress.passable);
+    return (progress.passed == progress.passable ? "✅ " : "") + name + " · " + done;
 }
 
 // For a finished course: its certificate or what that waits for.
 void add_completion_section(
-    message& to, const bot_context& ctx, const update_context& update, const outline& o)
+    message& to, const bot_context& ctx, const update_context& update, const outline& outline)
 {
     to.html += "\n\n🎉 <b>" + translate_html(update.tr, say("Course completed!")) + "</b>";
-    if (const auto& c = o.certificate) {
-        to.html += "\n" + escape_html(c->sentence);
+    if (const auto& certificate = outline.certificate) {
+        to.html += "\n" + escape_html(certificate->sentence);
         if (!ctx.site.empty())
-            to.rows.push_back({site_page_button(ctx, c->path, "🎓 " + c->action, update.update.is_group)});
+            to.rows.push_back({site_page_button(
+                ctx, certificate->path, "🎓 " + certificate->action, update.update.is_group)});
     }
 }
 
 // With several courses, a long module shows its page buttons at once, so that any lesson is three taps from
 // the start.
-button_rows module_button_rows(const outline& o, const outlined_module& m,
+button_rows module_button_rows(const outline& outline, const outlined_module& course_module,
     const std::optional<lesson_card>& next, bool is_own, bool is_deep)
 {
     button_rows rows;
-    const auto data = [&](std::int64_t page) { return make_callback_data("sec", {o.course_id, m.id, page}); };
-    const auto lessons = m.lessons.size();
+    const auto data = [&](std::int64_t page) {
+        return make_callback_data("sec", {outline.course_id, course_module.id, page});
+    };
+    const auto lessons = course_module.lessons.size();
     // The page with the next lesson, else the first.
-    const auto first = next && next->module_id == m.id ? page_containing(next->position) : 1;
-    rows.push_back({callback_button(title_with_progress(m.title, m.progress, is_own), data(first))});
+    const auto first = next && next->module_id == course_module.id ? page_containing(next->position) : 1;
+    rows.push_back({callback_button(
+        title_with_progress(course_module.title, course_module.progress, is_own), data(first))});
     if (!is_deep || lessons <= lessons_per_page)
         return rows;
     auto& pages = rows.emplace_back();
@@ -68,95 +73,96 @@ button_rows module_button_rows(const outline& o, const outlined_module& m,
 }
 
 // The student's progress, and the access expiry where relevant.
-std::string course_progress_text(const update_context& update, const outline& o)
+std::string course_progress_text(const update_context& update, const outline& outline)
 {
-    return "\n" + escape_html(o.progress.summary(update.tr)) +
-           (o.stepik_benefit.empty() ? "" : "\n" + escape_html(o.stepik_benefit)) +
-           (o.end.empty() ? "" : "\n⏳ " + escape_html(o.end));
+    return "\n" + escape_html(outline.progress.summary(update.tr)) +
+           (outline.stepik_benefit.empty() ? "" : "\n" + escape_html(outline.stepik_benefit)) +
+           (outline.end.empty() ? "" : "\n⏳ " + escape_html(outline.end));
 }
 
 // The course, how far the student is in it, and what comes next.
-message course_header(const bot_context& ctx, const update_context& update, const visible_courses& s,
-    const outline& o, const std::string& greeting, bool shows_next)
+message course_header(const bot_context& ctx, const update_context& update, const visible_courses& visible,
+    const outline& outline, const std::string& greeting, bool shows_next)
 {
     message out;
-    out.html = greeting + "📚 " + bold_title_html(o.title);
-    if (o.modules.empty())
+    out.html = greeting + "📚 " + bold_title_html(outline.title);
+    if (outline.modules.empty())
         out.html +=
             "\n\n" +
             translate_html(update.tr,
                 say("Lessons are still syncing from Stepik. This takes a minute or two after a course is "
                     "connected."));
-    else if (s.is_own)
-        out.html += course_progress_text(update, o);
-    if (shows_next && s.is_own && o.progress.is_complete())
-        add_completion_section(out, ctx, update, o);
+    else if (visible.is_own)
+        out.html += course_progress_text(update, outline);
+    if (shows_next && visible.is_own && outline.progress.is_complete())
+        add_completion_section(out, ctx, update, outline);
     if (shows_next)
         add_next_step(out, ctx, update.tr,
-            find_next_step(update.tr, s.view, {s.find_course(update.bot, o.course_id)}),
+            find_next_step(update.tr, visible.view, {visible.find_course(update.bot, outline.course_id)}),
             update.update.is_group);
     return out;
 }
 
-std::vector<button> refresh_button_row(const update_context& update, const outline& o)
+std::vector<button> refresh_button_row(const update_context& update, const outline& outline)
 {
     return {callback_button(
-        "🔄 " + update.tr.text(say("Refresh progress")), make_callback_data("check", {o.course_id}))};
+        "🔄 " + update.tr.text(say("Refresh progress")), make_callback_data("check", {outline.course_id}))};
 }
 
 // The home screen of a student with one course: the modules are one tap away.
-message home_message(const bot_context& ctx, const update_context& update, const visible_courses& s,
-    const outline& o, const std::string& greeting)
+message home_message(const bot_context& ctx, const update_context& update, const visible_courses& visible,
+    const outline& outline, const std::string& greeting)
 {
-    auto out = course_header(ctx, update, s, o, greeting, true);
+    auto out = course_header(ctx, update, visible, outline, greeting, true);
     out.rows.push_back({callback_button(
-        "📂 " + update.tr.text(say("All modules")), make_callback_data("back", {o.course_id, 1}))});
-    if (s.can_refresh_progress())
-        out.rows.push_back(refresh_button_row(update, o));
+        "📂 " + update.tr.text(say("All modules")), make_callback_data("back", {outline.course_id, 1}))});
+    if (visible.can_refresh_progress())
+        out.rows.push_back(refresh_button_row(update, outline));
     return out;
 }
 
-message modules_message(const bot_context& ctx, const update_context& update, const visible_courses& s,
-    const courses::student_course& c, std::int64_t page, const std::string& greeting = {})
+message modules_message(const bot_context& ctx, const update_context& update, const visible_courses& visible,
+    const courses::student_course& course, std::int64_t page, const std::string& greeting = {})
 {
-    const auto o = build_outline(update.tr, s.view, c);
-    const bool is_one_of_many = s.courses_of(update.bot).size() > 1;
-    const bool has_home = s.is_own && !is_one_of_many;
-    if (has_home && (page == 0 || o.modules.empty()))
-        return home_message(ctx, update, s, o, greeting);
-    auto out = course_header(ctx, update, s, o, greeting, !has_home);
-    const auto next = find_next_step(update.tr, s.view, {&c});
+    const auto outline = build_outline(update.tr, visible.view, course);
+    const bool is_one_of_many = visible.courses_of(update.bot).size() > 1;
+    const bool has_home = visible.is_own && !is_one_of_many;
+    if (has_home && (page == 0 || outline.modules.empty()))
+        return home_message(ctx, update, visible, outline, greeting);
+    auto out = course_header(ctx, update, visible, outline, greeting, !has_home);
+    const auto next = find_next_step(update.tr, visible.view, {&course});
     std::vector<button_rows> modules;
-    for (const auto& m : o.modules)
-        modules.push_back(module_button_rows(o, m, next.lesson, s.is_own, is_one_of_many));
+    for (const auto& m : outline.modules)
+        modules.push_back(module_button_rows(outline, m, next.lesson, visible.is_own, is_one_of_many));
     const auto here = paginate(modules, page);
     for (auto i = here.from; i < here.to; ++i)
         std::move(modules[i].begin(), modules[i].end(), std::back_inserter(out.rows));
-    if (auto pages =
-            page_buttons(here, [&](std::int64_t n) { return make_callback_data("back", {o.course_id, n}); });
+    if (auto pages = page_buttons(
+            here, [&](std::int64_t n) { return make_callback_data("back", {outline.course_id, n}); });
         !pages.empty())
         out.rows.push_back(std::move(pages));
-    if (!has_home && s.can_refresh_progress())
-        out.rows.push_back(refresh_button_row(update, o));
+    if (!has_home && visible.can_refresh_progress())
+        out.rows.push_back(refresh_button_row(update, outline));
     if (has_home || is_one_of_many)
         out.rows.push_back({home_button(update)});
     return out;
 }
 
-message courses_message(const bot_context& ctx, const update_context& update, const visible_courses& s,
+message courses_message(const bot_context& ctx, const update_context& update, const visible_courses& visible,
     const std::vector<const courses::student_course*>& all, std::int64_t page, const std::string& greeting)
 {
     const auto here = paginate(all.size(), page);
     message out;
     out.html = greeting + "📚 <b>" +
-               translate_html(update.tr, s.is_own ? say("My courses") : say("Courses")) + "</b>";
-    add_next_step(out, ctx, update.tr, find_next_step(update.tr, s.view, all), update.update.is_group);
+               translate_html(update.tr, visible.is_own ? say("My courses") : say("Courses")) + "</b>";
+    add_next_step(out, ctx, update.tr, find_next_step(update.tr, visible.view, all), update.update.is_group);
     for (auto i = here.from; i < here.to; ++i) {
-        auto o = build_outline(update.tr, s.view, *all[i]);
-        if (s.is_own)
-            out.html += "\n\n" + bold_title_html(o.title) + course_progress_text(update, o);
-        out.rows.push_back({callback_button(
-            title_with_progress(o.title, o.progress, s.is_own), make_callback_data("back", {o.course_id}))});
+        auto outline = build_outline(update.tr, visible.view, *all[i]);
+        if (visible.is_own)
+            out.html += "\n\n" + bold_title_html(outline.title) + course_progress_text(update, outline);
+        out.rows.push_back(
+            {callback_button(title_with_progress(outline.title, outline.progress, visible.is_own),
+                make_callback_data("back", {outline.course_id}))});
     }
     if (auto pages = page_buttons(here, [](std::int64_t n) { return make_callback_data("courses", {n}); });
         !pages.empty())
@@ -164,13 +170,14 @@ message courses_message(const bot_context& ctx, const update_context& update, co
     return out;
 }
 
-message menu_page(const bot_context& ctx, const update_context& update, const visible_courses& s,
+message menu_page(const bot_context& ctx, const update_context& update, const visible_courses& visible,
     std::int64_t page, const std::string& hello)
 {
-    const auto all = s.courses_of(update.bot);
-    const auto now = now_and_next_message(ctx, update, s.home_items);
+    const auto all = visible.courses_of(update.bot);
+    const auto now = now_and_next_message(ctx, update, visible.home_items);
     const auto greeting =
-        hello + (now.html.empty() && s.why_none ? escape_html(s.why_none->sentence) + "\n\n" : now.html);
+        hello +
+        (now.html.empty() && visible.why_none ? escape_html(visible.why_none->sentence) + "\n\n" : now.html);
     message out;
     if (all.empty() && !update.account) {
         out.html = translate_html(update.tr, say("Link your account to see your lessons and videos here."));
@@ -179,43 +186,47 @@ message menu_page(const bot_context& ctx, const update_context& update, const vi
     else if (all.empty())
         out.html = greeting.substr(0, greeting.find_last_not_of('\n') + 1);
     else
-        out = all.size() == 1 ? modules_message(ctx, update, s, *all.front(), 0, greeting)
-                              : courses_message(ctx, update, s, all, page, greeting);
-    if (s.why_none && now.html.empty()) // a ticket holder may never have heard of Stepik
+        out = all.size() == 1 ? modules_message(ctx, update, visible, *all.front(), 0, greeting)
+                              : courses_message(ctx, update, visible, all, page, greeting);
+    if (visible.why_none && now.html.empty()) // a ticket holder may never have heard of Stepik
         out.rows.insert(out.rows.begin(),
-            std::vector{s.why_none->link == courses::connect_stepik_path
+            std::vector{visible.why_none->link == courses::connect_stepik_path
                             ? connect_stepik_button(update)
                             : callback_button("🔄 " + update.tr.text(say("Refresh progress")), "check")});
-    else if (s.must_connect && !ctx.site.empty())
+    else if (visible.must_connect && !ctx.site.empty())
         out.rows.push_back({connect_stepik_button(update)});
     // As on the site, only what is urgent comes before the lesson.
     const bool is_lesson_first = !now.rows.empty() &&
-                                 !courses::now_and_next(update.tr, s.home_items).front().is_urgent &&
-                                 find_next_step(update.tr, s.view, all).action.is_studying();
+                                 !courses::now_and_next(update.tr, visible.home_items).front().is_urgent &&
+                                 find_next_step(update.tr, visible.view, all).action.is_studying();
     out.rows.insert(out.rows.begin() + (is_lesson_first ? 1 : 0), now.rows.begin(), now.rows.end());
     add_tabs(out, ctx, update, "home");
     return out;
 }
 
-message module_message(const update_context& update, const visible_courses& s, const outline& o,
-    const outlined_module& m, std::int64_t page)
+message module_message(const update_context& update, const visible_courses& visible, const outline& outline,
+    const outlined_module& course_module, std::int64_t page)
 {
-    const auto here = paginate(m.lessons.size(), page, lessons_per_page);
+    const auto here = paginate(course_module.lessons.size(), page, lessons_per_page);
     message out;
-    out.html = "📂 " + bold_title_html(m.title) + "\n" + title_html(o.title);
-    if (s.is_own)
-        out.html += "\n" + escape_html(m.progress.summary(update.tr)) + "\n\n" + icon_legend(update);
+    out.html = "📂 " + bold_title_html(course_module.title) + "\n" + title_html(outline.title);
+    if (visible.is_own)
+        out.html +=
+            "\n" + escape_html(course_module.progress.summary(update.tr)) + "\n\n" + icon_legend(update);
     for (auto i = here.from; i < here.to; ++i) {
-        const auto& l = m.lessons[i];
-        const auto sign = s.is_own ? std::string(lesson_icon(l)) + " " : std::string();
-        out.rows.push_back(
-            {callback_button(sign + l.title, make_callback_data("lesson", {o.course_id, l.id}))});
+        const auto& lesson = course_module.lessons[i];
+        const auto sign = visible.is_own ? std::string(lesson_icon(lesson)) + " " : std::string();
+        out.rows.push_back({callback_button(
+            sign + lesson.title, make_callback_data("lesson", {outline.course_id, lesson.id}))});
     }
-    if (auto pages = page_buttons(
-            here, [&](std::int64_t n) { return make_callback_data("sec", {o.course_id, m.id, n}); });
+    if (auto pages = page_buttons(here,
+            [&](std::int64_t n) {
+                return make_callback_data("sec", {outline.course_id, course_module.id, n});
+            });
         !pages.empty())
         out.rows.push_back(std::move(pages));
-    out.rows.push_back({callback_button("← " + o.title, make_callback_data("back", {o.course_id, 1}))});
+    out.rows.push_back(
+        {callback_button("← " + outline.title, make_callback_data("back", {outline.course_id, 1}))});
     return out;
 }
 
@@ -241,10 +252,10 @@ button home_button(const update_context& update)
     return callback_button("← " + update.tr.text(say("Home")), "courses");
 }
 
-message main_menu(const bot_context& ctx, const update_context& update, const visible_courses& s,
+message main_menu(const bot_context& ctx, const update_context& update, const visible_courses& visible,
     const std::string& greeting)
 {
-    return menu_page(ctx, update, s, 1, greeting);
+    return menu_page(ctx, update, visible, 1, greeting);
 }
 
 async::task<response> show_courses(bot_context& ctx, const update_context& update)
@@ -259,12 +270,12 @@ async::task<response> show_modules(bot_context& ctx, const update_context& updat
 {
     const callback_args pressed(update.update.data);
     const auto course_id = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, update, course_id);
-    const auto* c = s.find_course(update.bot, course_id);
-    if (c == nullptr)
+    const auto visible = co_await find_visible_courses(ctx, update, course_id);
+    const auto* course = visible.find_course(update.bot, course_id);
+    if (course == nullptr)
         co_return response::edit_or_send(update, course_removed_message(update));
-    auto menu = modules_message(ctx, update, s, *c, pressed.number_at(2));
-    co_await add_offers(ctx, update, s, menu, course_id);
+    auto menu = modules_message(ctx, update, visible, *course, pressed.number_at(2));
+    co_await add_offers(ctx, update, visible, menu, course_id);
     co_return response::edit_or_send(update, std::move(menu));
 }
 
@@ -272,17 +283,18 @@ async::task<response> show_module(bot_context& ctx, const update_context& update
 {
     const callback_args pressed(update.update.data);
     const auto course_id = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, update, course_id);
-    const auto* c = s.find_course(update.bot, course_id);
-    if (c == nullptr)
+    const auto visible = co_await find_visible_courses(ctx, update, course_id);
+    const auto* course = visible.find_course(update.bot, course_id);
+    if (course == nullptr)
         co_return response::edit_or_send(update, course_removed_message(update));
-    const auto o = build_outline(update.tr, s.view, *c);
-    if (const auto* m = o.find_module(pressed.number_at(2)))
-        co_return response::edit_or_send(update, module_message(update, s, o, *m, pressed.number_at(3)));
+    const auto outline = build_outline(update.tr, visible.view, *course);
+    if (const auto* m = outline.find_module(pressed.number_at(2)))
+        co_return response::edit_or_send(
+            update, module_message(update, visible, outline, *m, pressed.number_at(3)));
     const auto note = translate_html(update.tr,
                           say("This module is no longer in the course. Here are the current modules:")) +
                       "\n\n";
-    co_return response::edit_or_send(update, modules_message(ctx, update, s, *c, 1, note));
+    co_return response::edit_or_send(update, modules_message(ctx, update, visible, *course, 1, note));
 }
 
 } // namespace coursegate::telegram_bot

@@ -14,7 +14,7 @@ namespace coursegate::telegram_bot {
 // The menu's first screen: the list of courses. With a single course it is that course, or its modules for a
 // person without progress in it. `greeting` is HTML and goes above the menu. What is happening now comes
 // before the courses, and the tabs after them.
-message main_menu(const bot_context& ctx, const update_context& update, const visible_courses& s,
+message main_menu(const bot_context& ctx, const update_context& update, const visible_courses& visible,
     const std::string& greeting = {});
 
 // "← Home": the fallback button for screens that lead nowhere else.
@@ -24,9 +24,9 @@ button home_button(const update_context& update);
 message course_removed_message(const update_context& update);
 
 // lesson_card.cpp: a lesson's card, and the action in it: the author's email can be tapped.
-std::string next_action_text(const lesson_card& c);
-message lesson_card_message(
-    const bot_context& ctx, const update_context& update, const visible_courses& s, const lesson_card& c);
+std::string next_action_text(const lesson_card& card);
+message lesson_card_message(const bot_context& ctx, const update_context& update,
+    const visible_courses& visible, const lesson_card& card);
 
 // For a deep link that has only a lesson's id: shows the lesson's card, or a choice of the courses that have
 // it.

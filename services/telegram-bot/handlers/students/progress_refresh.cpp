@@ -25,12 +25,12 @@ using texts::say;
 // How many lessons are named before the rest is only counted.
 constexpr std::size_t max_listed_lessons = 5;
 
-button back_button(const texts::localizer& localizer, const sync_request& c, std::int64_t lesson_id)
+button back_button(const texts::localizer& localizer, const sync_request& request, std::int64_t lesson_id)
 {
     return lesson_id != 0 ? callback_button("← " + localizer.text(say("Back to lesson")),
-                                make_callback_data("lesson", {c.course_id, lesson_id}))
+                                make_callback_data("lesson", {request.course_id, lesson_id}))
                           : callback_button("← " + localizer.text(say("Back to course")),
-                                make_callback_data("back", {c.course_id}));
+                                make_callback_data("back", {request.course_id}));
 }
 
 // --- The sync result, formatted for the student ---
@@ -39,78 +39,78 @@ class sync_report
 {
 public:
     sync_report(const texts::localizer& localizer, const courses::student_snapshot& view,
-        const sync_status_message& m)
-        : v_(localizer), view_(view), m_(m)
+        const sync_status_message& status_message)
+        : tr_(localizer), view_(view), status_message_(status_message)
     {}
 
     message build_message()
     {
         // A course that the student turns out not to have is not worth a word.
         const sync_request* unanswered = nullptr;
-        for (const auto& c : m_.checks) {
+        for (const auto& check : status_message_.checks) {
             if (std::ranges::any_of(
-                    view_.courses, [&](const auto& own) { return own.course.id == c.course_id; }))
-                own_checks_.push_back(c);
-            else if (c.outcome != "not_enrolled")
-                unanswered = &c;
+                    view_.courses, [&](const auto& own) { return own.course.id == check.course_id; }))
+                own_checks_.push_back(check);
+            else if (check.outcome != "not_enrolled")
+                unanswered = &check;
         }
         for (const auto& c : own_checks_)
             append_sync_result(c);
         if (unanswered != nullptr)
             append_sync_result(*unanswered);
         if (out_.html.empty())
-            out_.html = translate_html(v_, say("You are not enrolled in any of our courses on Stepik yet."));
+            out_.html = translate_html(tr_, say("You are not enrolled in any of our courses on Stepik yet."));
         out_.rows.push_back(
-            {own_checks_.size() == 1 ? back_button(v_, own_checks_.front(), m_.lesson_id)
-                                     : callback_button("← " + v_.text(say("Home")), "courses")});
+            {own_checks_.size() == 1 ? back_button(tr_, own_checks_.front(), status_message_.lesson_id)
+                                     : callback_button("← " + tr_.text(say("Home")), "courses")});
         return std::move(out_);
     }
 
 private:
-    void append_sync_result(const sync_request& c)
+    void append_sync_result(const sync_request& request)
     {
         const auto course = std::find_if(view_.courses.begin(), view_.courses.end(),
-            [&](const courses::student_course& s) { return s.course.id == c.course_id; });
+            [&](const courses::student_course& s) { return s.course.id == request.course_id; });
         if (!out_.html.empty())
             out_.html += "\n\n";
-        if (m_.checks.size() > 1 && course != view_.courses.end())
+        if (status_message_.checks.size() > 1 && course != view_.courses.end())
             out_.html += "📚 " + bold_title_html(course->course.name()) + "\n";
-        if (course != view_.courses.end() && view_.student.must_connect_for(c.course_id)) {
-            out_.html += translate_html(v_, say("Stepik is not connected."));
+        if (course != view_.courses.end() && view_.student.must_connect_for(request.course_id)) {
+            out_.html += translate_html(tr_, say("Stepik is not connected."));
             add_remaining_tasks(*course);
             return;
         }
-        if (c.outcome != "checked" || course == view_.courses.end()) {
-            out_.html += translate_html(v_, failure_text(c));
+        if (request.outcome != "checked" || course == view_.courses.end()) {
+            out_.html += translate_html(tr_, failure_text(request));
             return;
         }
-        out_.html += c.newly_passed_lesson_ids.empty()
-                         ? "🔎 " + translate_html(v_, say("No new progress on Stepik since the last sync."))
-                         : "🎉 " + translate_html(v_, say("Newly passed:"));
-        const auto named = std::min(c.newly_passed_lesson_ids.size(), max_listed_lessons);
+        out_.html += request.newly_passed_lesson_ids.empty()
+                         ? "🔎 " + translate_html(tr_, say("No new progress on Stepik since the last sync."))
+                         : "🎉 " + translate_html(tr_, say("Newly passed:"));
+        const auto named = std::min(request.newly_passed_lesson_ids.size(), max_listed_lessons);
         for (std::size_t i = 0; i < named; ++i)
-            append_passed_lesson(*course, c.newly_passed_lesson_ids[i]);
-        if (const auto more = c.newly_passed_lesson_ids.size() - named; more > 0)
-            out_.html += "\n" + translate_html(v_, say("and {n} more"), {{"n", std::to_string(more)}});
-        add_awaited_date(*course, c.newly_passed_lesson_ids);
-        if (c.newly_passed_lesson_ids.empty())
+            append_passed_lesson(*course, request.newly_passed_lesson_ids[i]);
+        if (const auto more = request.newly_passed_lesson_ids.size() - named; more > 0)
+            out_.html += "\n" + translate_html(tr_, say("and {n} more"), {{"n", std::to_string(more)}});
+        add_awaited_date(*course, request.newly_passed_lesson_ids);
+        if (request.newly_passed_lesson_ids.empty())
             add_remaining_tasks(*course);
     }
 
-    static std::string_view failure_text(const sync_request& c)
+    static std::string_view failure_text(const sync_request& request)
     {
-        if (c.outcome.empty())
+        if (request.outcome.empty())
             return say("Your progress is still syncing.");
-        if (c.outcome == "cooldown")
+        if (request.outcome == "cooldown")
             return say("Your progress was just refreshed. Try again in a moment.");
-        if (c.outcome == "not_enrolled")
+        if (request.outcome == "not_enrolled")
             return say("You are not enrolled in this course on Stepik.");
         return say("Stepik did not respond. Try again in a minute.");
     }
 
     void append_passed_lesson(const courses::student_course& course, std::int64_t lesson_id)
     {
-        const auto card = build_lesson_card(v_, view_, course, lesson_id);
+        const auto card = build_lesson_card(tr_, view_, course, lesson_id);
         if (!card)
             return;
         const auto sign = std::string(lesson_icon(card->lesson)) + " ";
@@ -124,7 +124,7 @@ private:
     void add_awaited_date(
         const courses::student_course& course, const std::vector<std::int64_t>& newly_passed)
     {
-        if (newly_passed.empty() && m_.lesson_id != 0)
+        if (newly_passed.empty() && status_message_.lesson_id != 0)
             return; // add_remaining_tasks() explains the lesson that was asked about
         std::string sentence;
         auto nearest = base::time_point::max();
@@ -135,7 +135,7 @@ private:
                                        : std::ranges::count(newly_passed, lesson.trail.lesson.id) > 0;
             if (is_passed && lesson.at == courses::stage::scheduled && date && *date < nearest) {
                 nearest = *date;
-                sentence = build_lesson_card(v_, lesson).sentence;
+                sentence = build_lesson_card(tr_, lesson).sentence;
             }
         });
         if (!sentence.empty())
@@ -154,8 +154,8 @@ private:
     // Adds what is missing for the lesson that was asked about, or else for the first locked one.
     void add_remaining_tasks(const courses::student_course& course)
     {
-        const auto card =
-            build_lesson_card(v_, view_, course, m_.lesson_id != 0 ? m_.lesson_id : awaited_lesson(course));
+        const auto card = build_lesson_card(tr_, view_, course,
+            status_message_.lesson_id != 0 ? status_message_.lesson_id : awaited_lesson(course));
         if (!card)
             return;
         out_.html += "\n\n" + escape_html(card->sentence);
@@ -166,45 +166,46 @@ private:
                 make_callback_data("lesson", {card->course_id, card->lesson.id}))});
         else
             out_.rows.push_back({url_button(own_checks_.size() > 1 ? "Stepik: " + card->lesson.title
-                                                                   : v_.text(say("View lesson on Stepik")),
+                                                                   : tr_.text(say("View lesson on Stepik")),
                 card->link)});
     }
 
-    const texts::localizer& v_;
+    const texts::localizer& tr_;
     const courses::student_snapshot& view_;
-    const sync_status_message& m_;
+    const sync_status_message& status_message_;
     std::vector<sync_request> own_checks_;
     message out_;
 };
 
 // Edits the message in the transaction that stores the response.
-void report_sync_result(db::transaction& tx, const texts::catalogue& all, const sync_status_message& m)
+void report_sync_result(
+    db::transaction& tx, const texts::catalogue& all, const sync_status_message& status_message)
 {
-    const auto who = find_student_by_id(tx, m.user_id);
+    const auto who = find_student_by_id(tx, status_message.user_id);
     if (!who)
         return; // the account is gone
-    const auto view = courses::read_student_snapshot(tx, m.user_id);
+    const auto view = courses::read_student_snapshot(tx, status_message.user_id);
     const texts::localizer localizer(all, who->locale);
     new_message out;
-    out.bot = m.bot;
-    out.chat_id = m.chat_id;
-    out.content = sync_report(localizer, view, m).build_message();
+    out.bot = status_message.bot;
+    out.chat_id = status_message.chat_id;
+    out.content = sync_report(localizer, view, status_message).build_message();
     // Don't replace a menu that the student is reading: if they have moved on, the response is a new message.
-    if (!has_navigated_away(tx, m)) {
-        out.edits = m.message_id;
-        out.edited_message_key = m.message_id == 0 ? m.key : "";
+    if (!has_navigated_away(tx, status_message)) {
+        out.edits = status_message.message_id;
+        out.edited_message_key = status_message.message_id == 0 ? status_message.key : "";
     }
     // One key per response that arrives; the last message reports all responses.
-    const auto answered = std::count_if(
-        m.checks.begin(), m.checks.end(), [](const sync_request& c) { return !c.outcome.empty(); });
-    out.key = m.key + "/answered/" + std::to_string(answered);
+    const auto answered = std::count_if(status_message.checks.begin(), status_message.checks.end(),
+        [](const sync_request& request) { return !request.outcome.empty(); });
+    out.key = status_message.key + "/answered/" + std::to_string(answered);
     telegram_bot::enqueue_messages(tx, {out});
 }
 
-bool has_sync_result(const sync_status_message& m)
+bool has_sync_result(const sync_status_message& status_message)
 {
-    return std::any_of(
-        m.checks.begin(), m.checks.end(), [](const sync_request& c) { return !c.outcome.empty(); });
+    return std::any_of(status_message.checks.begin(), status_message.checks.end(),
+        [](const sync_request& request) { return !request.outcome.empty(); });
 }
 
 struct on_sync_completed
@@ -212,13 +213,13 @@ struct on_sync_completed
     bot_context& ctx;
 
     async::task<events::verdict> operator()(
-        const events::sync_completed& e, events::message_context& context) const
+        const events::sync_completed& event, events::message_context& context) const
     {
         sync_request answered;
-        answered.request_id = e.request_id;
-        answered.course_id = e.course_id;
-        answered.outcome = e.outcome;
-        answered.newly_passed_lesson_ids = e.newly_passed_lesson_ids;
+        answered.request_id = event.request_id;
+        answered.course_id = event.course_id;
+        answered.outcome = event.outcome;
+        answered.newly_passed_lesson_ids = event.newly_passed_lesson_ids;
         co_await ctx.db.transact([&](db::transaction& tx) {
             if (outbox::is_first_delivery(tx, context.handler, context.message_id()))
                 for (const auto& m : record_sync_result(tx, answered))
@@ -268,11 +269,11 @@ async::task<gateway_response> request_refresh(
     co_return answered;
 }
 
-std::string sync_error_text(const update_context& update, const gateway_response& a)
+std::string sync_error_text(const update_context& update, const gateway_response& response)
 {
-    if (a.error_code() == "no_stepik_account")
+    if (response.error_code() == "no_stepik_account")
         return translate_html(update.tr, say("Stepik is not connected."));
-    return translate_html(update.tr, a.error_code() == "course_not_found"
+    return translate_html(update.tr, response.error_code() == "course_not_found"
                                          ? say("You are not enrolled in this course on Stepik.")
                                          : say("Something went wrong. Try again in a minute."));
 }
@@ -285,9 +286,9 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& u
         co_return co_await show_link_options(ctx, update);
     const callback_args pressed(update.update.data);
     const auto requested = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, update, requested);
-    if (!s.student.stepik_user_id || (!s.is_own && requested != 0))
-        co_return response::edit_or_send(update, main_menu(ctx, update, s));
+    const auto visible = co_await find_visible_courses(ctx, update, requested);
+    if (!visible.student.stepik_user_id || (!visible.is_own && requested != 0))
+        co_return response::edit_or_send(update, main_menu(ctx, update, visible));
 
     sync_status_message waiting;
     waiting.bot = update.bot.name;
@@ -296,26 +297,27 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& u
     waiting.message_id = update.update.kind == update_kind::button_pressed ? update.update.message_id : 0;
     waiting.user_id = update.account->user_id;
     waiting.lesson_id = pressed.number_at(2);
-    const auto all = s.courses_of(update.bot);
+    const auto all = visible.courses_of(update.bot);
     message out;
-    if (!s.is_own) {
+    if (!visible.is_own) {
         const auto answered = co_await request_refresh(ctx, update, 0, waiting);
         if (waiting.checks.empty())
-            co_return response::edit_or_send(update, main_menu(ctx, update, s));
+            co_return response::edit_or_send(update, main_menu(ctx, update, visible));
         out.html = "⏳ " + escape_html(format_wait_estimate(update.tr, answered.body));
     }
-    for (const auto* c : all) {
-        if (!s.is_own || (requested != 0 && c->course.id != requested))
+    for (const auto* course : all) {
+        if (!visible.is_own || (requested != 0 && course->course.id != requested))
             continue;
         if (!out.html.empty())
             out.html += "\n\n";
         if (requested == 0 && all.size() > 1)
-            out.html += "📚 " + bold_title_html(c->course.name()) + "\n";
-        if (c->course.state == courses::course_state::paused) {
-            out.html += escape_html(courses::make_course_view(update.tr, s.view, *c).last_synced_text);
+            out.html += "📚 " + bold_title_html(course->course.name()) + "\n";
+        if (course->course.state == courses::course_state::paused) {
+            out.html +=
+                escape_html(courses::make_course_view(update.tr, visible.view, *course).last_synced_text);
             continue;
         }
-        const auto answered = co_await request_refresh(ctx, update, c->course.id, waiting);
+        const auto answered = co_await request_refresh(ctx, update, course->course.id, waiting);
         if (!answered.is_ok()) {
             out.html += sync_error_text(update, answered);
             continue;
@@ -331,11 +333,11 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& u
     reply.replies.front().key = waiting.key;
     if (!waiting.checks.empty())
         reply.writes.emplace_back([waiting, &texts = ctx.texts](db::transaction& tx) {
-            auto m = waiting; // the transaction may run more than once
-            save_sync_status_message(tx, m);
-            if (has_sync_result(m)) // the response arrived before this commit
-                report_sync_result(tx, texts, m);
-            for (const auto& c : find_missed_sync_results(tx, m.user_id))
+            auto status_message = waiting; // the transaction may run more than once
+            save_sync_status_message(tx, status_message);
+            if (has_sync_result(status_message)) // the response arrived before this commit
+                report_sync_result(tx, texts, status_message);
+            for (const auto& c : find_missed_sync_results(tx, status_message.user_id))
                 for (const auto& waits : record_sync_result(tx, c))
                     report_sync_result(tx, texts, waits);
         });

@@ -33,13 +33,13 @@ constexpr std::array<language_name, 3> language_names{{
 async::task<gateway_response> update_account(
     bot_context& ctx, const update_context& update, std::string_view what, const nlohmann::json& to)
 {
-    gateway_call c;
-    c.method = "PATCH";
-    c.path = "/v1/me";
-    c.body[std::string(what)] = to;
-    c.actor_id = update.account->user_id;
-    c.key = update.idempotency_key();
-    co_return co_await ctx.gateway.call(std::move(c));
+    gateway_call request;
+    request.method = "PATCH";
+    request.path = "/v1/me";
+    request.body[std::string(what)] = to;
+    request.actor_id = update.account->user_id;
+    request.key = update.idempotency_key();
+    co_return co_await ctx.gateway.call(std::move(request));
 }
 
 message generic_error_message(const update_context& update)
@@ -111,12 +111,12 @@ message time_zone_picker_message(const texts::localizer& localizer, std::string_
                translate_html(localizer,
                    say("Select your local time to set the time zone for quiet hours. More time zones are "
                        "available in your profile: /site"));
-    for (const auto& p : site::cities()) {
+    for (const auto& city : site::cities()) {
         if (out.rows.empty() || out.rows.back().size() == 2)
             out.rows.emplace_back();
-        const std::string zone(p.time_zone);
-        out.rows.back().push_back(callback_button((zone == own ? "✓ " : "") + localizer.text(p.name) + " " +
-                                                      format_local_time(zone, localizer.now()),
+        const std::string zone(city.time_zone);
+        out.rows.back().push_back(callback_button((zone == own ? "✓ " : "") + localizer.text(city.name) +
+                                                      " " + format_local_time(zone, localizer.now()),
             "notify_zone_" + zone));
     }
     out.rows.push_back({callback_button("← " + localizer.text(say("Notifications")), "notify")});
@@ -148,11 +148,11 @@ message topic_settings_message(const texts::localizer& localizer, const nlohmann
 // `account` as the gateway describes it.
 message notification_settings_message(const update_context& update, const nlohmann::json& account)
 {
-    const auto& n = account.at("notifications");
+    const auto& notifications = account.at("notifications");
     const auto zone = site::canonical_zone_name(account.value("time_zone", "UTC"));
     const auto* const lives_in = find_city_by_zone(zone);
-    const auto from = time_setting(n, "quiet_from");
-    const auto to = time_setting(n, "quiet_to");
+    const auto from = time_setting(notifications, "quiet_from");
+    const auto to = time_setting(notifications, "quiet_to");
     message out;
     out.html =
         "🔔 <b>" + translate_html(update.tr, say("Notifications")) + "</b>\n" +
@@ -169,7 +169,7 @@ message notification_settings_message(const update_context& update, const nlohma
                 {"zone", lives_in != nullptr ? update.tr.text(lives_in->name) : zone}});
 
     const auto toggle = [&](const char* icon, std::string_view msgid, const std::string& what) {
-        const bool is_enabled = n.value("by_" + what, false);
+        const bool is_enabled = notifications.value("by_" + what, false);
         const auto text = update.tr.text(
             is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", update.tr.text(msgid)}});
         return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_enabled ? "_0" : "_1"));
@@ -179,10 +179,10 @@ message notification_settings_message(const update_context& update, const nlohma
     out.rows.push_back({toggle("💬", "Telegram", "telegram")});
     out.rows.push_back({toggle("✉️", say("Email"), "email")});
     auto& quiet = out.rows.emplace_back();
-    for (const auto& q : quiet_choices)
-        quiet.push_back(callback_button(
-            (from == q.from && to == q.to ? "✓ 🌙 " : "🌙 ") + std::string(q.from) + "–" + std::string(q.to),
-            "notify_quiet_" + std::string(q.name)));
+    for (const auto& choice : quiet_choices)
+        quiet.push_back(callback_button((from == choice.from && to == choice.to ? "✓ 🌙 " : "🌙 ") +
+                                            std::string(choice.from) + "–" + std::string(choice.to),
+            "notify_quiet_" + std::string(choice.name)));
     out.rows.push_back({callback_button(
         (from.empty() ? "✓ " : "") + update.tr.text(say("No quiet hours")), "notify_quiet_none")});
     out.rows.push_back({callback_button("🕒 " + update.tr.text(say("Time zone")), "notify_zone")});
@@ -298,13 +298,13 @@ async::task<response> send_sign_in_link(bot_context& ctx, const update_context& 
             update.tr.text(say("Open the bot")), "https://t.me/" + update.bot.username + "?start=site")});
         co_return response(std::move(out));
     }
-    gateway_call c;
-    c.method = "POST";
-    c.path = "/v1/me/sign-in-links";
-    c.body = nlohmann::json::object();
-    c.actor_id = update.account->user_id;
-    c.key = update.idempotency_key();
-    const auto made = co_await ctx.gateway.call(std::move(c));
+    gateway_call request;
+    request.method = "POST";
+    request.path = "/v1/me/sign-in-links";
+    request.body = nlohmann::json::object();
+    request.actor_id = update.account->user_id;
+    request.key = update.idempotency_key();
+    const auto made = co_await ctx.gateway.call(std::move(request));
     const auto url = made.is_ok() && made.body.contains("url") && made.body["url"].is_string()
                          ? made.body["url"].get<std::string>()
                          : std::string();

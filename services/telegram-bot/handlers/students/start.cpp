@@ -115,16 +115,16 @@ async::task<response> handle_start(bot_context& ctx, const update_context& updat
         co_return co_await show_lesson_by_id(ctx, update, id);
     if (!update.account)
         co_return co_await welcome_new_user(ctx, update);
-    const auto s = co_await find_visible_courses(ctx, update);
-    auto menu = main_menu(ctx, update, s, greeting(update));
+    const auto visible = co_await find_visible_courses(ctx, update);
+    auto menu = main_menu(ctx, update, visible, greeting(update));
     // Without a course, the rest of the menu is the outline of courses that the person does not have.
-    shorten_menu(menu, update, s.is_own ? 3 : 1);
+    shorten_menu(menu, update, visible.is_own ? 3 : 1);
     const auto connect = connect_stepik_button(update);
-    if (s.must_connect && !ctx.site.empty() &&
+    if (visible.must_connect && !ctx.site.empty() &&
         std::ranges::none_of(menu.rows, [&](const auto& row) { return row.front().value == connect.value; }))
         menu.rows.insert(menu.rows.end() - 1, std::vector{connect});
-    if (s.home_items.empty()) {
-        auto offers = co_await offers_message(ctx, update, s);
+    if (visible.home_items.empty()) {
+        auto offers = co_await offers_message(ctx, update, visible);
         offers.rows.resize(std::min<std::size_t>(offers.rows.size(), 2));
         menu.rows.insert(menu.rows.end() - 1, offers.rows.begin(), offers.rows.end());
     }

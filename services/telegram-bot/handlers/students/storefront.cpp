@@ -31,14 +31,14 @@ struct course_offer
 };
 
 course_offer build_course_offer(
-    const visible_courses& s, const courses::student_course& c, const storefront& window)
+    const visible_courses& visible, const courses::student_course& course, const storefront& window)
 {
     course_offer out;
-    out.course_id = c.course.id;
-    out.title = c.course.name();
-    courses::for_each_lesson(s.view, c, [&](const courses::visible_lesson& lesson) {
+    out.course_id = course.course.id;
+    out.title = course.course.name();
+    courses::for_each_lesson(visible.view, course, [&](const courses::visible_lesson& lesson) {
         const auto is_it = [&](const free_lesson& f) {
-            return f.course_id == c.course.id && f.lesson_id == lesson.trail.lesson.id;
+            return f.course_id == course.course.id && f.lesson_id == lesson.trail.lesson.id;
         };
         if (out.free_id != 0 || std::ranges::none_of(window.free_lessons, is_it))
             return;
@@ -46,39 +46,39 @@ course_offer build_course_offer(
         out.free_title = lesson.trail.lesson.name();
     });
     for (const auto& p : window.products)
-        if (p.course_id == c.course.id)
+        if (p.course_id == course.course.id)
             out.products.push_back(p);
     return out;
 }
 
 // With one course and one product the buttons need no titles.
-void add_course_offer(
-    message& to, const bot_context& ctx, const update_context& update, const course_offer& o, bool is_alone)
+void add_course_offer(message& to, const bot_context& ctx, const update_context& update,
+    const course_offer& offer, bool is_alone)
 {
-    to.html += (to.html.empty() ? "📚 " : "\n\n📚 ") + bold_title_html(o.title);
-    if (o.free_id != 0) {
+    to.html += (to.html.empty() ? "📚 " : "\n\n📚 ") + bold_title_html(offer.title);
+    if (offer.free_id != 0) {
         to.html += "\n" + translate_html(update.tr, say("Free to watch: “{lesson}”"),
-                              {{"lesson", truncate_text(o.free_title, 60)}});
+                              {{"lesson", truncate_text(offer.free_title, 60)}});
         const auto label =
-            is_alone ? update.tr.text(say("Watch a free lesson")) : truncate_text(o.free_title, 40);
-        const auto path = "/free/" + std::to_string(o.course_id) + "/" + std::to_string(o.free_id);
+            is_alone ? update.tr.text(say("Watch a free lesson")) : truncate_text(offer.free_title, 40);
+        const auto path = "/free/" + std::to_string(offer.course_id) + "/" + std::to_string(offer.free_id);
         to.rows.push_back({mini_app_button(ctx, path, "▶️ " + label, update.update.is_group)});
     }
-    for (std::size_t i = 0; i < std::min(o.products.size(), max_offered_products); ++i) {
-        const auto& p = o.products[i];
-        to.html += "\n" + p.html;
-        const auto& label = is_alone && o.products.size() == 1 ? p.short_label : p.label;
-        to.rows.push_back({mini_app_button(ctx, p.path, label, update.update.is_group)});
+    for (std::size_t i = 0; i < std::min(offer.products.size(), max_offered_products); ++i) {
+        const auto& product = offer.products[i];
+        to.html += "\n" + product.html;
+        const auto& label = is_alone && offer.products.size() == 1 ? product.short_label : product.label;
+        to.rows.push_back({mini_app_button(ctx, product.path, label, update.update.is_group)});
     }
 }
 
 } // namespace
 
 async::task<message> offers_message(
-    bot_context& ctx, const update_context& update, const visible_courses& s, std::int64_t only_course)
+    bot_context& ctx, const update_context& update, const visible_courses& visible, std::int64_t only_course)
 {
     message out;
-    if (s.is_own)
+    if (visible.is_own)
         co_return out;
     storefront window;
     const auto query = [&](db::transaction& tx) {
@@ -90,9 +90,9 @@ async::task<message> offers_message(
     if (!ctx.site.empty())
         window = co_await ctx.db.snapshot(query);
     std::vector<course_offer> all;
-    for (const auto* c : s.courses_of(update.bot))
+    for (const auto* c : visible.courses_of(update.bot))
         if (only_course == 0 || c->course.id == only_course)
-            all.push_back(build_course_offer(s, *c, window));
+            all.push_back(build_course_offer(visible, *c, window));
     std::stable_partition(
         all.begin(), all.end(), [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
     for (std::size_t i = 0; i < std::min(all.size(), max_offered_courses); ++i)
@@ -100,12 +100,12 @@ async::task<message> offers_message(
     co_return out;
 }
 
-async::task<void> add_offers(bot_context& ctx, const update_context& update, const visible_courses& s,
+async::task<void> add_offers(bot_context& ctx, const update_context& update, const visible_courses& visible,
     message& menu, std::int64_t only_course)
 {
-    if (only_course == 0 && !s.home_items.empty())
+    if (only_course == 0 && !visible.home_items.empty())
         co_return; // offers must not push tonight's ticket down
-    const auto offers = co_await offers_message(ctx, update, s, only_course);
+    const auto offers = co_await offers_message(ctx, update, visible, only_course);
     menu.rows.insert(menu.rows.begin(), offers.rows.begin(), offers.rows.end());
 }
 

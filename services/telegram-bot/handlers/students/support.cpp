@@ -23,9 +23,9 @@ constexpr std::size_t max_course_buttons = 20;
 response prompt_support_message(
     const update_context& update, std::string_view sentence, const nlohmann::json& about)
 {
-    message m{translate_html(update.tr, sentence)};
-    m.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
-    response out(std::move(m));
+    message reply{translate_html(update.tr, sentence)};
+    reply.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
+    response out(std::move(reply));
     await_input(out, update, "ask.text", about.dump());
     return out;
 }
@@ -33,14 +33,14 @@ response prompt_support_message(
 response prompt_question_course(
     const update_context& update, const std::vector<const courses::student_course*>& all)
 {
-    message m{translate_html(update.tr, say("Which course is your question about?"))};
-    for (const auto* c : all)
-        if (m.rows.size() < max_course_buttons)
-            m.rows.push_back(
-                {callback_button(c->course.title.empty() ? std::to_string(c->course.id) : c->course.title,
-                    make_callback_data("ask", {c->course.id}))});
-    m.rows.push_back({callback_button(update.tr.text(say("Something else")), "ask_school")});
-    return response(std::move(m));
+    message reply{translate_html(update.tr, say("Which course is your question about?"))};
+    for (const auto* course : all)
+        if (reply.rows.size() < max_course_buttons)
+            reply.rows.push_back({callback_button(
+                course->course.title.empty() ? std::to_string(course->course.id) : course->course.title,
+                make_callback_data("ask", {course->course.id}))});
+    reply.rows.push_back({callback_button(update.tr.text(say("Something else")), "ask_school")});
+    return response(std::move(reply));
 }
 
 // After a crash before the update is stored, the message is sent again with the same idempotency key. The prompt stays
@@ -72,12 +72,12 @@ async::task<response> send_question(
 // The question goes to the author of the course that the student is working on.
 async::task<response> send_draft(bot_context& ctx, const update_context& update, std::string text)
 {
-    const auto s = co_await find_visible_courses(ctx, update);
-    const auto all = s.courses_of(update.bot);
+    const auto visible = co_await find_visible_courses(ctx, update);
+    const auto all = visible.courses_of(update.bot);
     auto about = nlohmann::json::object();
     if (all.size() == 1)
         about["course_id"] = all.front()->course.id;
-    else if (const auto id = find_next_step(update.tr, s.view, all).action.course_id; id != 0)
+    else if (const auto id = find_next_step(update.tr, visible.view, all).action.course_id; id != 0)
         about["course_id"] = id;
     co_return co_await send_question(ctx, update, std::move(about), std::move(text));
 }
@@ -109,10 +109,10 @@ async::task<response> show_faq_entry(bot_context& ctx, const update_context& upd
     const auto entry = co_await ctx.db.read_once([&](db::transaction& tx) { return find_faq_entry(tx, id); });
     if (!entry)
         co_return co_await show_help(ctx, update);
-    message m{"<b>" + escape_html(entry->question) + "</b>\n\n" + faq_answer_html(entry->answer)};
-    m.rows.push_back({contact_support_button(update.tr, entry->course_id)});
-    m.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
-    co_return response::edit_or_send(update, std::move(m));
+    message reply{"<b>" + escape_html(entry->question) + "</b>\n\n" + faq_answer_html(entry->answer)};
+    reply.rows.push_back({contact_support_button(update.tr, entry->course_id)});
+    reply.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 async::task<response> prompt_support_question(bot_context& ctx, const update_context& update)

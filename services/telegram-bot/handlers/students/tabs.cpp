@@ -59,9 +59,9 @@ void add_library_section(message& to, const bot_context& ctx, const courses::lib
         add_item_button(to, ctx, section.items.front().path, section.title);
 }
 
-void add_library_courses(message& to, const update_context& update, const visible_courses& s)
+void add_library_courses(message& to, const update_context& update, const visible_courses& visible)
 {
-    const auto all = s.courses_of(update.bot);
+    const auto all = visible.courses_of(update.bot);
     for (const auto* c : first_few(all))
         to.rows.push_back({callback_button(
             "📚 " + truncate_text(c->course.name(), 45), make_callback_data("back", {c->course.id, 1}))});
@@ -104,16 +104,16 @@ async::task<response> show_library(bot_context& ctx, const update_context& updat
         co_return private_chat_only_reply(update);
     if (!update.account)
         co_return co_await show_link_options(ctx, update);
-    const auto s = co_await find_visible_courses(ctx, update);
+    const auto visible = co_await find_visible_courses(ctx, update);
     auto items = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return courses::load_library_items(tx, update.account->user_id); });
     const auto sections = courses::library_sections(update.tr, items_served_by(update.bot, std::move(items)));
     message out{bold_title_html(update.tr.text(say("Library")))};
-    if (s.is_own)
-        add_library_courses(out, update, s);
+    if (visible.is_own)
+        add_library_courses(out, update, visible);
     for (const auto& section : sections)
         add_library_section(out, ctx, section);
-    if (!s.is_own && sections.empty())
+    if (!visible.is_own && sections.empty())
         out.html += "\n" + translate_html(update.tr, say("Your courses and purchases will appear here."));
     else if (!ctx.site.empty())
         out.rows.push_back({mini_app_button(ctx, "/library", update.tr.text(say("Open full library")))});

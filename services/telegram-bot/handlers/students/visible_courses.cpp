@@ -18,15 +18,16 @@ std::vector<const courses::student_course*> visible_courses::courses_of(const bo
 const courses::student_course* visible_courses::find_course(const bot& app, std::int64_t id) const
 {
     const auto found = std::find_if(view.courses.begin(), view.courses.end(),
-        [&](const courses::student_course& c) { return c.course.id == id; });
+        [&](const courses::student_course& course) { return course.course.id == id; });
     return found != view.courses.end() && app.serves_course(id) ? &*found : nullptr;
 }
 
 bool visible_courses::is_in_several_courses(std::int64_t lesson_id) const
 {
-    return std::count_if(view.courses.begin(), view.courses.end(), [&](const courses::student_course& c) {
-        return c.syllabus->index_by_lesson.contains(lesson_id);
-    }) > 1;
+    return std::count_if(
+               view.courses.begin(), view.courses.end(), [&](const courses::student_course& course) {
+                   return course.syllabus->index_by_lesson.contains(lesson_id);
+               }) > 1;
 }
 
 std::vector<courses::library_item> items_served_by(const bot& app, std::vector<courses::library_item> items)

@@ -8,7 +8,7 @@ namespace {
 using texts::say;
 
 // Empty: the order may be paid.
-std::string_view checkout_rejection_reason(const payable_order& order, const payment& p)
+std::string_view checkout_rejection_reason(const payable_order& order, const payment& payment)
 {
     if (!order.state)
         return say("Order not found. You have not been charged.");
@@ -24,18 +24,18 @@ std::string_view checkout_rejection_reason(const payable_order& order, const pay
     case payable_state::open:
         break;
     }
-    if (p.currency != "XTR" || p.amount != order.stars)
+    if (payment.currency != "XTR" || payment.amount != order.stars)
         return say("The price has changed. Please order again. You have not been charged.");
     return {};
 }
 
 } // namespace
 
-checkout_decision decide_checkout(db::transaction& tx, const update& u)
+checkout_decision decide_checkout(db::transaction& tx, const update& update)
 {
-    const auto payment_id = base::parse_uuid(u.payment.payload);
-    const auto order = payment_id ? find_payable_order(tx, *payment_id, u.from.id) : payable_order();
-    return {checkout_rejection_reason(order, u.payment), order.language};
+    const auto payment_id = base::parse_uuid(update.payment.payload);
+    const auto order = payment_id ? find_payable_order(tx, *payment_id, update.from.id) : payable_order();
+    return {checkout_rejection_reason(order, update.payment), order.language};
 }
 
 } // namespace coursegate::telegram_bot

@@ -42,14 +42,16 @@ message orders_message(
     const bot_context& ctx, const update_context& update, const std::vector<support_order>& orders)
 {
     message out;
-    for (const auto& o : orders) {
-        const auto name = update.tr.text(say("Order #{number}"), {{"number", std::to_string(o.number)}});
-        out.html += bold_title_html(name) + " · " + escape_html(update.tr.format_day(o.created_at)) + "\n" +
-                    title_html(o.title) + (o.stars ? " · " + std::to_string(*o.stars) + " ⭐" : "") + "\n" +
-                    translate_html(update.tr, order_status_text(o.state)) + "\n" +
-                    seller_line(update, o.seller, o.contact) + "\n\n";
-        if (o.is_own && !ctx.site.empty())
-            out.rows.push_back({site_page_button(ctx, "/purchases/" + base::to_string(o.order_id), name)});
+    for (const auto& order : orders) {
+        const auto name = update.tr.text(say("Order #{number}"), {{"number", std::to_string(order.number)}});
+        out.html += bold_title_html(name) + " · " + escape_html(update.tr.format_day(order.created_at)) +
+                    "\n" + title_html(order.title) +
+                    (order.stars ? " · " + std::to_string(*order.stars) + " ⭐" : "") + "\n" +
+                    translate_html(update.tr, order_status_text(order.state)) + "\n" +
+                    seller_line(update, order.seller, order.contact) + "\n\n";
+        if (order.is_own && !ctx.site.empty())
+            out.rows.push_back(
+                {site_page_button(ctx, "/purchases/" + base::to_string(order.order_id), name)});
     }
     out.html += translate_html(
         update.tr, say("For refunds or questions, contact the seller and include your order number. Telegram "

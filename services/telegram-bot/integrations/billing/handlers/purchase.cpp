@@ -93,26 +93,26 @@ std::string buy_label(const update_context& update, std::int64_t stars, bool ren
 std::vector<offered_product> list_star_products(db::transaction& tx, const update_context& update)
 {
     std::vector<offered_product> out;
-    for (const auto& p : read_star_products(tx)) {
-        auto price = p.stars == 0 ? update.tr.text(say("Free")) : std::to_string(p.stars) + " ⭐";
-        if (p.can_renew)
+    for (const auto& product : read_star_products(tx)) {
+        auto price = product.stars == 0 ? update.tr.text(say("Free")) : std::to_string(product.stars) + " ⭐";
+        if (product.can_renew)
             price = update.tr.text(say("{amount} every 30 days"), {{"amount", price}});
-        out.push_back({.course_id = p.course_id,
-            .html = title_html(p.title) + " · " + price + format_seats_left(update, p.seats_left),
-            .label = "🛒 " + truncate_text(p.title, 36) + " · " + price,
-            .short_label = buy_label(update, p.stars, p.can_renew),
-            .path = "/shop/" + base::to_string(p.product_id)});
+        out.push_back({.course_id = product.course_id,
+            .html = title_html(product.title) + " · " + price + format_seats_left(update, product.seats_left),
+            .label = "🛒 " + truncate_text(product.title, 36) + " · " + price,
+            .short_label = buy_label(update, product.stars, product.can_renew),
+            .path = "/shop/" + base::to_string(product.product_id)});
     }
     return out;
 }
 
 async::task<void> add_buy_with_stars_button(
-    bot_context& ctx, const update_context& update, const lesson_card& c, message& card)
+    bot_context& ctx, const update_context& update, const lesson_card& lesson, message& card)
 {
     const bool is_unlinked = !update.account && ctx.has_mini_app; // the Mini App makes the account
-    if (!is_unlinked && (!update.account || !c.leads_to_shop()))
+    if (!is_unlinked && (!update.account || !lesson.leads_to_shop()))
         co_return;
-    const lesson_ref wanted{c.course_id, c.module_id, c.lesson.id};
+    const lesson_ref wanted{lesson.course_id, lesson.module_id, lesson.lesson.id};
     const auto offer =
         co_await ctx.db.read_once([&](db::transaction& tx) { return find_star_offer(tx, wanted); });
     if (!offer)

@@ -60,18 +60,18 @@ struct listed_transaction
 };
 
 // Returns nullopt for transactions that don't belong to a person's payment of our invoice.
-std::optional<listed_transaction> parse_transaction(const std::string& bot, const json& t)
+std::optional<listed_transaction> parse_transaction(const std::string& bot, const json& entry)
 {
-    const bool is_returned = t.contains("receiver");
-    const auto partner = t.value(is_returned ? "receiver" : "source", json::object());
+    const bool is_returned = entry.contains("receiver");
+    const auto partner = entry.value(is_returned ? "receiver" : "source", json::object());
     const auto payment_id = base::parse_uuid(partner.value("invoice_payload", ""));
     if (partner.value("type", "") != "user" || !payment_id)
         return std::nullopt;
     listed_transaction out;
     out.is_returned = is_returned;
-    out.payment = {t.at("id").get<std::string>(), bot, partner.at("user").at("id").get<std::int64_t>(),
-        *payment_id, t.at("amount").get<std::int64_t>(),
-        base::time_point(std::chrono::seconds(t.at("date").get<std::int64_t>()))};
+    out.payment = {entry.at("id").get<std::string>(), bot, partner.at("user").at("id").get<std::int64_t>(),
+        *payment_id, entry.at("amount").get<std::int64_t>(),
+        base::time_point(std::chrono::seconds(entry.at("date").get<std::int64_t>()))};
     return out;
 }
 
@@ -99,11 +99,11 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
             return false;
         if (count < transactions_per_page)
             record_payments_read(tx, bot, requested_at);
-        for (const auto& l : found)
-            if (l.is_returned)
-                record_star_refund(tx, l.payment.charge_id);
+        for (const auto& listed : found)
+            if (listed.is_returned)
+                record_star_refund(tx, listed.payment.charge_id);
             else
-                add_star_payment(tx, l.payment);
+                add_star_payment(tx, listed.payment);
         return count == transactions_per_page;
     });
 }
@@ -111,26 +111,26 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
 } // namespace
 
 async::task<events::verdict> on_stars_invoice_requested::operator()(
-    const events::stars_invoice_requested& e, events::message_context&) const
+    const events::stars_invoice_requested& event, events::message_context&) const
 {
     const bool is_there =
-        co_await ctx.db.read_once([&](db::transaction& tx) { return has_invoice(tx, e.payment_id); });
+        co_await ctx.db.read_once([&](db::transaction& tx) { return has_invoice(tx, event.payment_id); });
     if (is_there)
         co_return events::verdict::ack();
-    star_invoice out{e.payment_id, e.bot, "", ""};
-    if (!has_bot(ctx, e.bot))
-        out.refusal = "bot '" + e.bot + "' is no longer configured";
+    star_invoice out{event.payment_id, event.bot, "", ""};
+    if (!has_bot(ctx, event.bot))
+        out.refusal = "bot '" + event.bot + "' is no longer configured";
     else {
         const auto order = co_await ctx.db.read_once(
-            [&](db::transaction& tx) { return order_of_payment(tx, e.payment_id); });
-        json price{{"label", truncate_text(e.title, max_invoice_title)}, {"amount", e.stars}};
-        json parameters{{"title", truncate_text(e.title, max_invoice_title)},
-            {"description", invoice_description(ctx, e.title, order)},
-            {"payload", base::to_string(e.payment_id)}, {"provider_token", ""}, {"currency", "XTR"},
+            [&](db::transaction& tx) { return order_of_payment(tx, event.payment_id); });
+        json price{{"label", truncate_text(event.title, max_invoice_title)}, {"amount", event.stars}};
+        json parameters{{"title", truncate_text(event.title, max_invoice_title)},
+            {"description", invoice_description(ctx, event.title, order)},
+            {"payload", base::to_string(event.payment_id)}, {"provider_token", ""}, {"currency", "XTR"},
             {"prices", json::array({std::move(price)})}};
-        if (e.is_subscription.value_or(false))
+        if (event.is_subscription.value_or(false))
             parameters["subscription_period"] = subscription_period.count();
-        const auto api_result = co_await telegram.call(e.bot, "createInvoiceLink", parameters.dump());
+        const auto api_result = co_await telegram.call(event.bot, "createInvoiceLink", parameters.dump());
         if (const auto again = retry_if_transient(api_result))
             co_return *again;
         if (api_result->ok)
@@ -143,19 +143,20 @@ async::task<events::verdict> on_stars_invoice_requested::operator()(
 }
 
 async::task<events::verdict> on_stars_refund_requested::operator()(
-    const events::stars_refund_requested& e, events::message_context&) const
+    const events::stars_refund_requested& event, events::message_context&) const
 {
     const auto known = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); });
+        [&](db::transaction& tx) { return find_refundable_payment(tx, event.charge_id); });
     if (!known)
         co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
-    if (known->is_returned || known->answered_request == e.request_id)
+    if (known->is_returned || known->answered_request == event.request_id)
         co_return events::verdict::ack();
     std::string refusal;
     if (!has_bot(ctx, known->bot))
         refusal = "bot '" + known->bot + "' is no longer configured";
     else {
-        const json parameters{{"user_id", known->telegram_id}, {"telegram_payment_charge_id", e.charge_id}};
+        const json parameters{
+            {"user_id", known->telegram_id}, {"telegram_payment_charge_id", event.charge_id}};
         const auto api_result = co_await telegram.call(known->bot, "refundStarPayment", parameters.dump());
         if (const auto again = retry_if_transient(api_result))
             co_return *again;
@@ -164,42 +165,42 @@ async::task<events::verdict> on_stars_refund_requested::operator()(
     }
     co_await ctx.db.transact([&](db::transaction& tx) {
         if (refusal.empty())
-            record_star_refund(tx, e.charge_id);
+            record_star_refund(tx, event.charge_id);
         else
-            record_refund_rejected(tx, e.charge_id, e.request_id, refusal);
+            record_refund_rejected(tx, event.charge_id, event.request_id, refusal);
     });
     co_return events::verdict::ack();
 }
 
 // A rejection is final: the subscription has ended already, or cannot be ended by us. billing refunds any further charge.
 async::task<events::verdict> on_stars_cancellation_requested::operator()(
-    const events::stars_cancellation_requested& e, events::message_context&) const
+    const events::stars_cancellation_requested& event, events::message_context&) const
 {
     const auto known = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); });
+        [&](db::transaction& tx) { return find_refundable_payment(tx, event.charge_id); });
     if (!known)
         co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
     if (known->is_renewal_stopped ||
         !has_bot(ctx, known->bot)) // billing asks again, and the bot may be back by then
         co_return events::verdict::ack();
-    const json parameters{
-        {"user_id", known->telegram_id}, {"telegram_payment_charge_id", e.charge_id}, {"is_canceled", true}};
+    const json parameters{{"user_id", known->telegram_id}, {"telegram_payment_charge_id", event.charge_id},
+        {"is_canceled", true}};
     const auto api_result = co_await telegram.call(known->bot, "editUserStarSubscription", parameters.dump());
     if (const auto again = retry_if_transient(api_result))
         co_return *again;
     if (!api_result->ok)
         log::warning("Telegram did not cancel a subscription",
             {{"bot", known->bot}, {"error", api_result->description}});
-    co_await ctx.db.transact([&](db::transaction& tx) { record_renewal_stopped(tx, e.charge_id); });
+    co_await ctx.db.transact([&](db::transaction& tx) { record_renewal_stopped(tx, event.charge_id); });
     co_return events::verdict::ack();
 }
 
 async::task<void> reconcile_star_payments(bot_context& ctx, telegram_client& telegram)
 {
-    for (const auto& b : ctx.bots) {
+    for (const auto& app : ctx.bots) {
         bool has_more = true;
         while (has_more)
-            has_more = co_await reconcile_payments_page(ctx, telegram, b.name);
+            has_more = co_await reconcile_payments_page(ctx, telegram, app.name);
     }
 }
 

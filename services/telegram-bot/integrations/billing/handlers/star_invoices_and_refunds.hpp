@@ -19,7 +19,7 @@ struct on_stars_invoice_requested
     telegram_client& telegram;
 
     async::task<events::verdict> operator()(
-        const events::stars_invoice_requested& e, events::message_context& context) const;
+        const events::stars_invoice_requested& event, events::message_context& context) const;
 };
 
 // A retry after a crash is safe here too: Telegram rejects a second refund and says why.
@@ -29,7 +29,7 @@ struct on_stars_refund_requested
     telegram_client& telegram;
 
     async::task<events::verdict> operator()(
-        const events::stars_refund_requested& e, events::message_context& context) const;
+        const events::stars_refund_requested& event, events::message_context& context) const;
 };
 
 // Cancelling twice is harmless, so a retry after a crash is safe.
@@ -39,7 +39,7 @@ struct on_stars_cancellation_requested
     telegram_client& telegram;
 
     async::task<events::verdict> operator()(
-        const events::stars_cancellation_requested& e, events::message_context& context) const;
+        const events::stars_cancellation_requested& event, events::message_context& context) const;
 };
 
 // Reads Telegram's list of transactions, to find payments and refunds whose updates we missed.

@@ -23,17 +23,17 @@ std::string cancellation_data(const base::uuid& subscription_id)
     return "renewal_" + encode_short_uuid(subscription_id);
 }
 
-std::string subscription_status_html(const update_context& update, const buyer_subscription& s)
+std::string subscription_status_html(const update_context& update, const buyer_subscription& subscription)
 {
-    const auto amount = base::format_money(s.amount, update.tr.language());
-    if (s.is_on_hold)
+    const auto amount = base::format_money(subscription.amount, update.tr.language());
+    if (subscription.is_on_hold)
         return translate_html(update.tr, say("Renewal is on hold."));
-    if (s.grace_ends_at)
+    if (subscription.grace_ends_at)
         return translate_html(update.tr,
             say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
-            {{"amount", amount}, {"when", update.tr.format_event_time(*s.grace_ends_at)}});
+            {{"amount", amount}, {"when", update.tr.format_event_time(*subscription.grace_ends_at)}});
     return translate_html(update.tr, say("Next payment: {amount} on {day}."),
-        {{"amount", amount}, {"day", update.tr.format_day(s.renews_at)}});
+        {{"amount", amount}, {"day", update.tr.format_day(subscription.renews_at)}});
 }
 
 message subscriptions_message(
@@ -43,15 +43,16 @@ message subscriptions_message(
     if (all.empty())
         out.html += "\n" + translate_html(update.tr, say("You have no active subscriptions."));
     all.resize(std::min(all.size(), max_listed_subscriptions));
-    for (const auto& s : all) {
-        const auto title = truncate_text(s.title, 30);
-        out.html += "\n\n" + bold_title_html(truncate_text(s.title, 100)) + "\n" +
-                    subscription_status_html(update, s);
-        if (s.unpaid_order_id && !ctx.site.empty())
-            out.rows.push_back({site_page_button(ctx, "/purchases/" + base::to_string(*s.unpaid_order_id),
-                update.tr.text(say("Pay now")) + " · " + title)});
+    for (const auto& subscription : all) {
+        const auto title = truncate_text(subscription.title, 30);
+        out.html += "\n\n" + bold_title_html(truncate_text(subscription.title, 100)) + "\n" +
+                    subscription_status_html(update, subscription);
+        if (subscription.unpaid_order_id && !ctx.site.empty())
+            out.rows.push_back(
+                {site_page_button(ctx, "/purchases/" + base::to_string(*subscription.unpaid_order_id),
+                    update.tr.text(say("Pay now")) + " · " + title)});
         out.rows.push_back({callback_button(update.tr.text(say("Cancel “{title}”"), {{"title", title}}),
-            cancellation_data(s.subscription_id))});
+            cancellation_data(subscription.subscription_id))});
     }
     if (!ctx.site.empty())
         out.rows.push_back({site_page_button(ctx, "/purchases", update.tr.text(say("All purchases")))});
@@ -59,18 +60,18 @@ message subscriptions_message(
     return out;
 }
 
-message cancellation_question(const update_context& update, const buyer_subscription& s)
+message cancellation_question(const update_context& update, const buyer_subscription& subscription)
 {
-    message out{translate_html(
-        update.tr, say("Cancel your subscription to “{title}”?"), {{"title", truncate_text(s.title, 100)}})};
-    if (!s.is_blocked)
-        out.html += "\n" + (s.paid_until > update.tr.now()
+    message out{translate_html(update.tr, say("Cancel your subscription to “{title}”?"),
+        {{"title", truncate_text(subscription.title, 100)}})};
+    if (!subscription.is_blocked)
+        out.html += "\n" + (subscription.paid_until > update.tr.now()
                                    ? translate_html(update.tr,
                                          say("If you cancel, you keep your access until {ends}."),
-                                         {{"ends", update.tr.format_last_day(*s.paid_until)}})
+                                         {{"ends", update.tr.format_last_day(*subscription.paid_until)}})
                                    : translate_html(update.tr, say("If you cancel, your access ends now.")));
-    out.rows.push_back({callback_button(
-        update.tr.text(say("Cancel subscription")), cancellation_data(s.subscription_id) + "_yes")});
+    out.rows.push_back({callback_button(update.tr.text(say("Cancel subscription")),
+        cancellation_data(subscription.subscription_id) + "_yes")});
     out.rows.push_back({callback_button(update.tr.text(say("Keep subscription")), "renewal")});
     return out;
 }
@@ -108,14 +109,15 @@ async::task<response> show_subscriptions(bot_context& ctx, const update_context&
 
 // billing's key is "subscription/<id>/reminder/<time>".
 void add_cancel_subscription_button(
-    const texts::localizer& tr, std::string_view deduplication_key, message& m)
+    const texts::localizer& tr, std::string_view deduplication_key, message& message)
 {
     constexpr std::string_view prefix = "subscription/";
     const auto end = deduplication_key.find("/reminder/");
     if (!deduplication_key.starts_with(prefix) || end == deduplication_key.npos || end < prefix.size())
         return;
     if (const auto id = base::parse_uuid(deduplication_key.substr(prefix.size(), end - prefix.size())))
-        m.rows.push_back({callback_button(tr.text(say("Cancel subscription")), cancellation_data(*id))});
+        message.rows.push_back(
+            {callback_button(tr.text(say("Cancel subscription")), cancellation_data(*id))});
 }
 
 } // namespace coursegate::telegram_bot

@@ -55,9 +55,9 @@ payable_order find_payable_order(db::transaction& tx, const base::uuid& payment_
         db::get<std::int64_t>(r, "stars"), db::get<bool>(r, "is_theirs")};
 }
 
-std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref& l)
+std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref& lesson)
 {
-    const auto rows = tx.exec(select_offer, l.course_id, l.module_id, l.lesson_id);
+    const auto rows = tx.exec(select_offer, lesson.course_id, lesson.module_id, lesson.lesson_id);
     if (rows.empty())
         return std::nullopt;
     return star_offer{db::get<base::uuid>(rows[0], "product_id"), db::get<std::int64_t>(rows[0], "stars"),
@@ -70,12 +70,12 @@ bool has_invoice(db::transaction& tx, const base::uuid& payment_id)
     return !tx.exec(select_invoice, payment_id).empty();
 }
 
-void add_invoice(db::transaction& tx, const star_invoice& i)
+void add_invoice(db::transaction& tx, const star_invoice& invoice)
 {
-    if (tx.exec(insert_invoice, i.payment_id, i.link, i.refusal).affected_rows() == 0)
+    if (tx.exec(insert_invoice, invoice.payment_id, invoice.link, invoice.refusal).affected_rows() == 0)
         return;
-    tx.exec(insert_cursor, i.bot);
-    outbox::add(tx, "telegram-bot", events::stars_request_completed{i.payment_id});
+    tx.exec(insert_cursor, invoice.bot);
+    outbox::add(tx, "telegram-bot", events::stars_request_completed{invoice.payment_id});
 }
 
 std::optional<refundable_payment> find_refundable_payment(db::transaction& tx, const std::string& charge_id)

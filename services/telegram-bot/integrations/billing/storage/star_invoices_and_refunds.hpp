@@ -47,7 +47,7 @@ struct lesson_ref
     std::int64_t module_id = 0;
     std::int64_t lesson_id = 0;
 };
-std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref& l);
+std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref& lesson);
 
 // Telegram's response to a request for an invoice. Storing a second response changes nothing.
 struct star_invoice
@@ -58,7 +58,7 @@ struct star_invoice
     std::string refusal; // Telegram's error text
 };
 bool has_invoice(db::transaction& tx, const base::uuid& payment_id);
-void add_invoice(db::transaction& tx, const star_invoice& i);
+void add_invoice(db::transaction& tx, const star_invoice& invoice);
 
 struct refundable_payment
 {

@@ -118,16 +118,16 @@ std::string format_publish_time(const update_context& update, const post_preview
 // The post's channels, time and warnings, and the buttons.
 message approval_prompt(const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto& texts = preview.fetched.body.at("texts");
     std::string channels, findings;
     for (const auto& channel : preview.fetched.body.at("channels"))
         channels += (channels.empty() ? "" : ", ") + truncate_text(channel.get<std::string>(), 40);
     auto text =
         format_publish_time(update, preview) + "\n" +
-        translate_html(v, say("Channels: {channels}"), {{"channels", channels.empty() ? "—" : channels}});
+        translate_html(tr, say("Channels: {channels}"), {{"channels", channels.empty() ? "—" : channels}});
     if (texts.size() > 1)
-        text += "\n" + translate_html(v, say("Each channel gets one of the two variants."));
+        text += "\n" + translate_html(tr, say("Each channel gets one of the two variants."));
     bool has_errors = texts.empty() || channels.empty(), has_marks = false;
     for (int ordinal = 0; const auto& one : texts) {
         const auto which = texts.size() > 1 ? "(" + std::to_string(++ordinal) + ") " : std::string();
@@ -139,16 +139,17 @@ message approval_prompt(const bot_context& ctx, const update_context& update, co
         has_marks = has_marks || !one.at("warnings").empty();
     }
     if (texts.empty())
-        text = translate_html(v, say("The promoted item has ended or is no longer on sale."));
+        text = translate_html(tr, say("The promoted item has ended or is no longer on sale."));
     else if (preview.string_field("hold_reason") == "facts_changed")
         text +=
-            "\n" + translate_html(v, say("The price, time or venue has changed since the last approval."));
+            "\n" + translate_html(tr, say("The price, time or venue has changed since the last approval."));
     auto out = post_status_message(ctx, update, preview, text + (findings.empty() ? "" : "\n" + findings));
-    std::vector<button> choice{callback_button(v.text(say("Do not approve")), preview.button_data("postno"))};
+    std::vector<button> choice{
+        callback_button(tr.text(say("Do not approve")), preview.button_data("postno"))};
     // Warnings that do not fit into the message cannot be confirmed here.
     if (!has_errors && count_characters(out.html) <= max_message_length)
         choice.insert(choice.begin(),
-            callback_button("✅ " + v.text(has_marks ? say("Confirm and approve") : say("Approve")),
+            callback_button("✅ " + tr.text(has_marks ? say("Confirm and approve") : say("Approve")),
                 preview.button_data("postyes")));
     out.rows.insert(out.rows.begin(), std::move(choice));
     return out;
@@ -159,11 +160,11 @@ void add_post_preview(
     response& out, const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
     for (const auto& one : preview.fetched.body.at("texts")) {
-        message m{one.at("html").get<std::string>()};
+        message reply{one.at("html").get<std::string>()};
         if (const auto label = preview.string_field("button"); !label.empty())
-            m.rows.push_back({url_button(label, preview.string_field("link"))});
-        m.preview_url = preview.string_field("poster_url");
-        out.replies.push_back({std::move(m)});
+            reply.rows.push_back({url_button(label, preview.string_field("link"))});
+        reply.preview_url = preview.string_field("poster_url");
+        out.replies.push_back({std::move(reply)});
     }
     out.replies.push_back({approval_prompt(ctx, update, preview)});
 }
@@ -208,21 +209,22 @@ async::task<std::vector<pending_post>> load_pending_posts(bot_context& ctx, cons
 
 } // namespace
 
-async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& m)
+async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& message)
 {
-    const auto& v = update.tr;
+    const auto& tr = update.tr;
     const auto posts = co_await load_pending_posts(ctx, update);
     if (!posts.empty())
-        m.rows.push_back({callback_button(
-            "📰 " + v.text(say("Posts awaiting approval")) + " · " + v.number(std::ssize(posts)),
+        message.rows.push_back({callback_button(
+            "📰 " + tr.text(say("Posts awaiting approval")) + " · " + tr.number(std::ssize(posts)),
             "staff_posts")});
 }
 
-void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& m)
+void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& message)
 {
     if (const auto post_id = parse_pending_post_id(deduplication_key))
-        m.rows.insert(m.rows.begin(), std::vector<button>{callback_button(tr.text(say("Preview here")),
-                                          "staff_post_" + encode_short_uuid(*post_id))});
+        message.rows.insert(message.rows.begin(),
+            std::vector<button>{
+                callback_button(tr.text(say("Preview here")), "staff_post_" + encode_short_uuid(*post_id))});
 }
 
 async::task<response> show_pending_posts(
@@ -230,15 +232,16 @@ async::task<response> show_pending_posts(
 {
     const auto all = co_await load_pending_posts(ctx, update);
     const auto here = paginate(all.size(), pressed.number_at(2) + 1);
-    message m{all.empty() ? translate_html(update.tr, say("No posts are awaiting approval."))
-                          : bold_title_html(update.tr.text(say("Posts awaiting approval")))};
+    message reply{all.empty() ? translate_html(update.tr, say("No posts are awaiting approval."))
+                              : bold_title_html(update.tr.text(say("Posts awaiting approval")))};
     for (auto i = here.from; i < here.to; ++i) {
         const auto name = std::to_string(i + 1) + ". " + all[i].title;
-        m.html += "\n" + title_html(name) + " · " + escape_html(update.tr.format_event_time(all[i].send_at));
-        m.rows.push_back({callback_button(name, "staff_post_" + encode_short_uuid(all[i].post_id))});
+        reply.html +=
+            "\n" + title_html(name) + " · " + escape_html(update.tr.format_event_time(all[i].send_at));
+        reply.rows.push_back({callback_button(name, "staff_post_" + encode_short_uuid(all[i].post_id))});
     }
-    m.rows.push_back(pagination_row(update.tr, here, "staff_posts_", std::string(back_to_admin)));
-    co_return response::edit_or_send(update, std::move(m));
+    reply.rows.push_back(pagination_row(update.tr, here, "staff_posts_", std::string(back_to_admin)));
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& pressed)
@@ -259,13 +262,13 @@ async::task<response> prompt_cancel_post(
         co_return post_changed_reply(ctx, update, preview);
     if (preview.is_published())
         co_return partly_published_reply(ctx, update, preview);
-    auto m = post_status_message(ctx, update, preview,
+    auto reply = post_status_message(ctx, update, preview,
         translate_html(update.tr,
             say("The post will not be published without approval. Edit it on the site or cancel it "
                 "permanently.")));
-    m.rows.insert(m.rows.begin(),
+    reply.rows.insert(reply.rows.begin(),
         std::vector{callback_button(update.tr.text(say("Cancel post")), preview.button_data("postend"))});
-    co_return response::edit_or_send(update, std::move(m));
+    co_return response::edit_or_send(update, std::move(reply));
 }
 
 async::task<response> handle_post_decision(

@@ -20,8 +20,8 @@ async::task<response> handle_post_decision(
     bot_context& ctx, const update_context& update, const callback_args& pressed);
 
 // For the first screen of /admin, if any post waits.
-async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& m);
+async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& message);
 // For the notification that a post waits. Other notifications stay as they are.
-void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& m);
+void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& message);
 
 } // namespace coursegate::telegram_bot

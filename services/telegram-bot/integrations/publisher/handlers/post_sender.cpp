@@ -52,9 +52,10 @@ struct on_post_requested
 {
     db::pool& database;
 
-    async::task<events::verdict> operator()(const events::post_requested& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::post_requested& event, events::message_context&) const
     {
-        co_await database.transact([&](db::transaction& tx) { save_post_request(tx, e); });
+        co_await database.transact([&](db::transaction& tx) { save_post_request(tx, event); });
         co_return events::verdict::ack();
     }
 };
@@ -62,8 +63,8 @@ struct on_post_requested
 } // namespace
 
 post_sender::post_sender(async::executor ex, db::pool& database, telegram_client& telegram,
-    const std::vector<bot>& bots, const rate_limits& l)
-    : database_(database), telegram_(telegram), limits_(l),
+    const std::vector<bot>& bots, const rate_limits& limits)
+    : database_(database), telegram_(telegram), limits_(limits),
       loop_(ex, "posts", [this] { return process_due_calls(); }), calls_(ex)
 {
     for (const auto& b : bots)

@@ -20,7 +20,7 @@ class post_sender final : public async::component
 {
 public:
     post_sender(async::executor ex, db::pool& database, telegram_client& telegram,
-        const std::vector<bot>& bots, const rate_limits& l);
+        const std::vector<bot>& bots, const rate_limits& limits);
 
     // Stores each post_requested. After a crash the event comes again, and a stored revision changes nothing.
     void subscribe(events::subscriptions& to);

@@ -60,17 +60,18 @@ constexpr db::statement delete_old_posts{"telegram.delete_old_posts",
 
 constexpr std::size_t max_post_calls = 16; // of one claim
 
-std::string post_body_json(const events::post_requested& e)
+std::string post_body_json(const events::post_requested& event)
 {
     using nlohmann::json;
-    json out{{"text", e.text}, {"parse_mode", "HTML"}, {"link_preview_options", {{"is_disabled", true}}}};
-    if (e.is_withdrawn)
+    json out{{"text", event.text}, {"parse_mode", "HTML"}, {"link_preview_options", {{"is_disabled", true}}}};
+    if (event.is_withdrawn)
         return out.dump();
-    if (e.preview_url)
+    if (event.preview_url)
         out["link_preview_options"] = {
-            {"url", *e.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
-    if (e.button_text)
-        out["reply_markup"]["inline_keyboard"][0][0] = {{"text", *e.button_text}, {"url", e.button_url}};
+            {"url", *event.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
+    if (event.button_text)
+        out["reply_markup"]["inline_keyboard"][0][0] = {
+            {"text", *event.button_text}, {"url", event.button_url}};
     return out.dump();
 }
 
@@ -82,40 +83,42 @@ void publish_outcome_if_final(db::transaction& tx, const base::uuid& placement_i
 
 } // namespace
 
-void save_post_request(db::transaction& tx, const events::post_requested& e)
+void save_post_request(db::transaction& tx, const events::post_requested& event)
 {
-    const auto stored = tx.exec(upsert_wanted_post, e.placement_id, e.channel_id, e.revision, e.attempt,
-        post_body_json(e), e.button_text ? e.button_url : std::string(), e.not_after, e.is_withdrawn);
+    const auto stored = tx.exec(upsert_wanted_post, event.placement_id, event.channel_id, event.revision,
+        event.attempt, post_body_json(event), event.button_text ? event.button_url : std::string(),
+        event.not_after, event.is_withdrawn);
     if (stored.affected_rows() == 0)
         return;
-    publish_outcome_if_final(tx, e.placement_id);
+    publish_outcome_if_final(tx, event.placement_id);
     tx.wake_after_commit(posts_topic);
 }
 
 std::optional<std::chrono::microseconds> time_until_next_post_call(
-    db::transaction& tx, const std::vector<std::string>& bots, const rate_limits& l)
+    db::transaction& tx, const std::vector<std::string>& bots, const rate_limits& limits)
 {
     const auto found =
-        tx.exec(select_post_wait, bots, l.chat_per_second, static_cast<int>(l.group_per_minute));
+        tx.exec(select_post_wait, bots, limits.chat_per_second, static_cast<int>(limits.group_per_minute));
     const auto wait = db::get_optional<std::int64_t>(found[0], "wait");
     return wait ? std::optional(std::chrono::microseconds(*wait)) : std::nullopt;
 }
 
-std::vector<post_call> claim_post_calls(db::transaction& tx, const std::string& bot, const rate_limits& l)
+std::vector<post_call> claim_post_calls(
+    db::transaction& tx, const std::string& bot, const rate_limits& limits)
 {
     std::vector<post_call> out;
-    const auto limit = lock_bot_capacity(tx, bot, l, max_post_calls);
+    const auto limit = lock_bot_capacity(tx, bot, limits, max_post_calls);
     if (limit == 0)
         return out;
-    const auto due =
-        tx.exec(select_due_posts, bot, l.chat_per_second, static_cast<int>(l.group_per_minute), limit);
+    const auto due = tx.exec(
+        select_due_posts, bot, limits.chat_per_second, static_cast<int>(limits.group_per_minute), limit);
     for (const auto& id : db::column<base::uuid>(due, "placement_id"))
         if (auto call =
                 db::read_first<post_call>(tx.exec(select_post_call, id, bot, send_claim_duration.count())))
             out.push_back(std::move(*call));
         else
             publish_outcome_if_final(tx, id);
-    consume_bot_capacity(tx, bot, l, out.size());
+    consume_bot_capacity(tx, bot, limits, out.size());
     return out;
 }
 

@@ -23,7 +23,7 @@ namespace coursegate::telegram_bot {
 inline const std::string posts_topic = "telegram.posts"; // for transaction::wake_after_commit
 
 // Changes nothing unless the revision is higher than the stored one.
-void save_post_request(db::transaction& tx, const events::post_requested& e);
+void save_post_request(db::transaction& tx, const events::post_requested& event);
 
 struct post_call
 {
@@ -38,10 +38,11 @@ struct post_call
 
 // How long until one of the bots may make a call; nullopt if no post has a call to come.
 std::optional<std::chrono::microseconds> time_until_next_post_call(
-    db::transaction& tx, const std::vector<std::string>& bots, const rate_limits& l);
+    db::transaction& tx, const std::vector<std::string>& bots, const rate_limits& limits);
 
 // Claims the calls that the limits of the bot and of its channels allow now, edits before new posts.
-std::vector<post_call> claim_post_calls(db::transaction& tx, const std::string& bot, const rate_limits& l);
+std::vector<post_call> claim_post_calls(
+    db::transaction& tx, const std::string& bot, const rate_limits& limits);
 
 // The SQL function end_post_call explains the members.
 struct post_call_result

@@ -40,17 +40,17 @@ constexpr std::array gift_rejections{
     gift_rejection{"FORM_EXPIRED", gift_reason::unknown},
 };
 
-listed_gift parse_listed_gift(const json& g)
+listed_gift parse_listed_gift(const json& entry)
 {
-    const auto sticker = g.value("sticker", json::object());
-    listed_gift out{
-        g.at("id").get<std::string>(), g.at("star_count").get<std::int64_t>(), sticker.value("emoji", "")};
+    const auto sticker = entry.value("sticker", json::object());
+    listed_gift out{entry.at("id").get<std::string>(), entry.at("star_count").get<std::int64_t>(),
+        sticker.value("emoji", "")};
     if (out.id.empty() || out.id.size() > 20 ||
         out.id.find_first_not_of("-0123456789") != std::string::npos || out.stars < 1)
         throw std::invalid_argument("gift has no ID or price");
-    if (g.contains("total_count")) {
-        out.total = g.at("total_count").get<std::int64_t>();
-        out.remaining = g.value("remaining_count", std::int64_t{0});
+    if (entry.contains("total_count")) {
+        out.total = entry.at("total_count").get<std::int64_t>();
+        out.remaining = entry.value("remaining_count", std::int64_t{0});
     }
     out.thumbnail_file = sticker.value("thumbnail", json::object()).value("file_id", "");
     if (sticker.value("is_animated", false))

@@ -23,9 +23,9 @@ struct sticker_download
 
 // False: Telegram or the network failed, and the sticker is tried again with the next reading.
 async::task<bool> fetch_sticker(
-    bot_context& ctx, telegram_client& telegram, std::string bot, sticker_download s)
+    bot_context& ctx, telegram_client& telegram, std::string bot, sticker_download download)
 {
-    const auto path = co_await fetch_file_path(telegram, bot, s.file_id);
+    const auto path = co_await fetch_file_path(telegram, bot, download.file_id);
     if (!path && !path.error().is_refused)
         co_return false;
     std::optional<sticker_file> file;
@@ -34,11 +34,12 @@ async::task<bool> fetch_sticker(
         if (!bytes && bytes.error().code != http::errc::too_large)
             co_return false;
         if (bytes)
-            file = s.kind == "thumbnail" ? validate_thumbnail(*bytes) : validate_animation(*bytes);
+            file = download.kind == "thumbnail" ? validate_thumbnail(*bytes) : validate_animation(*bytes);
     }
     if (!file)
-        log::warning("gift sticker rejected", {{"gift", s.gift_id}, {"kind", s.kind}});
-    co_await ctx.db.transact([&](db::transaction& tx) { save_sticker(tx, s.gift_id, s.kind, file); });
+        log::warning("gift sticker rejected", {{"gift", download.gift_id}, {"kind", download.kind}});
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { save_sticker(tx, download.gift_id, download.kind, file); });
     co_return true;
 }
 
@@ -53,13 +54,14 @@ async::task<void> fetch_stickers(
         all.push_back({g.id, "animation", g.animation_file});
     const auto known = co_await ctx.db.read_once([](db::transaction& tx) { return known_stickers(tx); });
     const auto end = std::chrono::steady_clock::now() + sticker_time_budget;
-    for (const auto& s : all) {
-        if (s.file_id.empty() || known.contains({s.gift_id, s.kind}) ||
+    for (const auto& download : all) {
+        if (download.file_id.empty() || known.contains({download.gift_id, download.kind}) ||
             std::chrono::steady_clock::now() > end)
             continue;
-        const bool is_decided = co_await fetch_sticker(ctx, telegram, bot, s);
+        const bool is_decided = co_await fetch_sticker(ctx, telegram, bot, download);
         if (!is_decided)
-            log::warning("could not download gift sticker", {{"gift", s.gift_id}, {"kind", s.kind}});
+            log::warning(
+                "could not download gift sticker", {{"gift", download.gift_id}, {"kind", download.kind}});
     }
 }
 

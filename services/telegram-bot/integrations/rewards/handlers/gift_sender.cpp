@@ -87,12 +87,12 @@ async::task<void> reconcile_unconfirmed_gifts(const gift_context& ctx, std::chro
 // Returns the receiver's chat if the gift can be bought now, else what holds it back. The price comes last, so
 // that it is as fresh as it can be: Telegram charges a bot whatever the gift costs at the moment of the call.
 async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_chat(
-    const gift_context& ctx, const pending_gift& g)
+    const gift_context& ctx, const pending_gift& gift)
 {
     namespace reason = events::gift_reason;
-    auto chat_id = g.telegram_id;
-    if (g.channel) {
-        const auto found = co_await resolve_channel_id(ctx.telegram, g.bot, *g.channel);
+    auto chat_id = gift.telegram_id;
+    if (gift.channel) {
+        const auto found = co_await resolve_channel_id(ctx.telegram, gift.bot, *gift.channel);
         if (!found && found.error().is_refused)
             co_return rejected_outcome(reason::not_in_channel, found.error().reason);
         if (!found)
@@ -101,16 +101,16 @@ async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_cha
     }
     if (!chat_id)
         co_return rejected_outcome(reason::no_chat_with_bot);
-    const auto failure = co_await reconcile_gifts(ctx, g.bot);
+    const auto failure = co_await reconcile_gifts(ctx, gift.bot);
     if (failure)
         co_return postponed_outcome(*failure);
-    const auto gifts = co_await fetch_available_gifts(ctx.telegram, g.bot);
+    const auto gifts = co_await fetch_available_gifts(ctx.telegram, gift.bot);
     if (!gifts)
         co_return postponed_outcome(gifts.error());
-    const auto listed = std::ranges::find(*gifts, g.gift_id, &listed_gift::id);
+    const auto listed = std::ranges::find(*gifts, gift.gift_id, &listed_gift::id);
     if (listed == gifts->end())
         co_return rejected_outcome(reason::gone);
-    if (listed->stars != g.stars)
+    if (listed->stars != gift.stars)
         co_return rejected_outcome(reason::price_changed);
     co_return *chat_id;
 }
@@ -119,46 +119,48 @@ async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_cha
 async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::string> bots)
 {
     auto& pool = ctx.bot_ctx.db;
-    const auto g = co_await pool.read_once([&](db::transaction& tx) { return next_pending_gift(tx, bots); });
-    if (!g)
+    const auto gift =
+        co_await pool.read_once([&](db::transaction& tx) { return next_pending_gift(tx, bots); });
+    if (!gift)
         co_return false;
-    const auto prepared = co_await check_gift_and_resolve_chat(ctx, *g);
+    const auto prepared = co_await check_gift_and_resolve_chat(ctx, *gift);
     gift_outcome outcome;
     if (const auto* const chat_id = std::get_if<std::int64_t>(&prepared)) {
         const bool may_call = co_await pool.transact([&](db::transaction& tx) {
-            return begin_gift_call(tx, *g, ctx.telegram.bot_id(g->bot), *chat_id, ctx.max_stars_per_day);
+            return begin_gift_call(
+                tx, *gift, ctx.telegram.bot_id(gift->bot), *chat_id, ctx.max_stars_per_day);
         });
         if (!may_call)
             co_return true;
-        outcome = co_await send_gift(ctx.telegram, g->bot, *chat_id, g->gift_id, g->message);
+        outcome = co_await send_gift(ctx.telegram, gift->bot, *chat_id, gift->gift_id, gift->message);
         co_await pool.transact(
-            [&](db::transaction& tx) { record_gift_call_result(tx, g->purchase_id, outcome); });
+            [&](db::transaction& tx) { record_gift_call_result(tx, gift->purchase_id, outcome); });
     }
     else {
         outcome = std::get<gift_outcome>(prepared);
         const bool is_held_back = co_await pool.transact(
-            [&](db::transaction& tx) { return defer_or_reject_gift(tx, g->purchase_id, outcome); });
+            [&](db::transaction& tx) { return defer_or_reject_gift(tx, gift->purchase_id, outcome); });
         if (!is_held_back) // another instance was first, and may have bought the last unit
             co_return true;
     }
     if (outcome.status != gift_outcome::kind::done)
         log::warning("gift delivery failed or is unconfirmed",
-            {{"purchase", base::to_string(g->purchase_id)}, {"reason", outcome.reason},
+            {{"purchase", base::to_string(gift->purchase_id)}, {"reason", outcome.reason},
                 {"error", outcome.detail}});
     if (outcome.status ==
         gift_outcome::kind::refused) // rewards may have planned with an outdated list or balance
-        co_await refresh_gift_catalog(ctx.bot_ctx, ctx.telegram, g->bot);
+        co_await refresh_gift_catalog(ctx.bot_ctx, ctx.telegram, gift->bot);
     co_return true;
 }
 
 } // namespace
 
 async::task<events::verdict> on_gift_requested::operator()(
-    const events::gift_requested& e, events::message_context&) const
+    const events::gift_requested& event, events::message_context&) const
 {
-    co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { enqueue_gift(tx, e); });
+    co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { enqueue_gift(tx, event); });
     auto bots = bot_names(ctx.bot_ctx); // another instance may have the bot that this one lacks
-    std::erase_if(bots, [&](const std::string& name) { return name != e.bot; });
+    std::erase_if(bots, [&](const std::string& name) { return name != event.bot; });
     co_await send_next_gift(ctx, bots);
     co_return events::verdict::ack();
 }

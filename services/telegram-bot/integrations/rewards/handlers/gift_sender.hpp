@@ -33,7 +33,7 @@ struct on_gift_requested
     gift_context ctx;
 
     async::task<events::verdict> operator()(
-        const events::gift_requested& e, events::message_context& context) const;
+        const events::gift_requested& event, events::message_context& context) const;
 };
 
 // Expires calls, settles unknown ones, and sends what waits. Call it every few seconds.

@@ -36,24 +36,24 @@ constexpr db::statement delete_gift_lists{
 std::string gifts_json(const std::vector<listed_gift>& gifts)
 {
     auto out = nlohmann::json::array();
-    for (const auto& g : gifts) {
-        auto emoji = g.emoji;
+    for (const auto& gift : gifts) {
+        auto emoji = gift.emoji;
         std::erase(emoji, '\0'); // jsonb can't hold it
-        out.push_back({{"gift_id", g.id}, {"stars", g.stars}, {"emoji", emoji}});
-        if (g.total && g.remaining)
-            out.back().update({{"remaining", *g.remaining}, {"total", *g.total}});
+        out.push_back({{"gift_id", gift.id}, {"stars", gift.stars}, {"emoji", emoji}});
+        if (gift.total && gift.remaining)
+            out.back().update({{"remaining", *gift.remaining}, {"total", *gift.total}});
     }
     return out.dump();
 }
 
 } // namespace
 
-void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_catalog& l)
+void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_catalog& catalog)
 {
-    const auto gifts = l.gifts ? std::optional(gifts_json(*l.gifts)) : std::nullopt;
+    const auto gifts = catalog.gifts ? std::optional(gifts_json(*catalog.gifts)) : std::nullopt;
     tx.exec(lock_gift_list, bot);
-    const std::chrono::duration<double> age = std::chrono::steady_clock::now() - l.began;
-    if (!tx.exec(upsert_gift_list, bot, gifts, l.balance, age.count()).empty())
+    const std::chrono::duration<double> age = std::chrono::steady_clock::now() - catalog.began;
+    if (!tx.exec(upsert_gift_list, bot, gifts, catalog.balance, age.count()).empty())
         outbox::add(tx, "telegram-bot", events::gift_list_changed{bot});
 }
 

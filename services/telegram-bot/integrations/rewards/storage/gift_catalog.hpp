@@ -22,7 +22,7 @@ struct gift_catalog
     std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
 };
 // Stores the reading unless a later one is stored, and publishes gift_list_changed if readers see a change.
-void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_catalog& l);
+void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_catalog& catalog);
 
 // The (gift id, kind) of the stickers that need no download: they are stored, or were rejected within a day.
 std::set<std::pair<std::string, std::string>> known_stickers(db::transaction& tx);

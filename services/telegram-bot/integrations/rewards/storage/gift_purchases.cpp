@@ -125,25 +125,26 @@ BOOST_DEFINE_ENUM_CLASS(gift_call_state, waiting, requested, unknown, done, refu
 
 // False: the call is in none of the states `after`.
 bool store_gift_outcome(db::transaction& tx, const base::uuid& id, const std::vector<gift_call_state>& after,
-    const gift_outcome& o)
+    const gift_outcome& outcome)
 {
-    auto detail = o.detail;
+    auto detail = outcome.detail;
     std::erase(detail, '\0');
     std::vector<std::string> expected;
     for (const auto state : after)
         expected.emplace_back(base::name_of(state));
     pqxx::result changed;
-    switch (o.status) {
+    switch (outcome.status) {
     case gift_outcome::kind::later:
-        return tx.exec(update_gift_paused, id, expected, detail, o.pause.count()).affected_rows() > 0;
+        return tx.exec(update_gift_paused, id, expected, detail, outcome.pause.count()).affected_rows() > 0;
     case gift_outcome::kind::unknown:
         changed = tx.exec(update_gift_unknown, id, expected, detail);
         break;
     case gift_outcome::kind::done:
-        changed = tx.exec(update_gift_settled, id, expected, gift_call_state::done, o.reason, detail);
+        changed = tx.exec(update_gift_settled, id, expected, gift_call_state::done, outcome.reason, detail);
         break;
     case gift_outcome::kind::refused:
-        changed = tx.exec(update_gift_settled, id, expected, gift_call_state::refused, o.reason, detail);
+        changed =
+            tx.exec(update_gift_settled, id, expected, gift_call_state::refused, outcome.reason, detail);
         break;
     }
     publish_gift_outcomes(tx, changed);
@@ -155,10 +156,10 @@ bool store_gift_outcome(db::transaction& tx, const base::uuid& id, const std::ve
 const db::due_condition gift_is_unsettled{std::chrono::seconds(5), R"(
     exists (select from gift_calls where settled_at is null or state = 'unknown' or settled_at > now() - interval '1 minute'))"};
 
-void enqueue_gift(db::transaction& tx, const events::gift_requested& e)
+void enqueue_gift(db::transaction& tx, const events::gift_requested& event)
 {
-    tx.exec(insert_wanted_gift, e.purchase_id, e.bot, e.user_id, e.channel, e.gift_id, e.stars,
-        e.text.value_or(""));
+    tx.exec(insert_wanted_gift, event.purchase_id, event.bot, event.user_id, event.channel, event.gift_id,
+        event.stars, event.text.value_or(""));
 }
 
 std::optional<pending_gift> next_pending_gift(db::transaction& tx, const std::vector<std::string>& bots)
@@ -166,38 +167,39 @@ std::optional<pending_gift> next_pending_gift(db::transaction& tx, const std::ve
     return db::read_first<pending_gift>(tx.exec(select_next_gift, bots));
 }
 
-bool begin_gift_call(db::transaction& tx, const pending_gift& g, std::int64_t bot_id, std::int64_t chat_id,
+bool begin_gift_call(db::transaction& tx, const pending_gift& gift, std::int64_t bot_id, std::int64_t chat_id,
     std::int64_t max_stars)
 {
     if (tx.exec(lock_gift_cursor, bot_id).empty())
         return false;
-    if (const auto paid = tx.exec(update_gift_paid_before, g.purchase_id, bot_id, chat_id); !paid.empty()) {
+    if (const auto paid = tx.exec(update_gift_paid_before, gift.purchase_id, bot_id, chat_id); !paid.empty())
+    {
         publish_gift_outcomes(tx, paid);
         return false;
     }
-    if (db::get<std::int64_t>(tx.exec(select_gift_stars, g.bot)[0], "stars") > max_stars - g.stars) {
-        defer_or_reject_gift(
-            tx, g.purchase_id, {gift_outcome::kind::refused, std::string(events::gift_reason::over_limit)});
+    if (db::get<std::int64_t>(tx.exec(select_gift_stars, gift.bot)[0], "stars") > max_stars - gift.stars) {
+        defer_or_reject_gift(tx, gift.purchase_id,
+            {gift_outcome::kind::refused, std::string(events::gift_reason::over_limit)});
         return false;
     }
-    return tx.exec(update_gift_asked, g.purchase_id, bot_id, chat_id).affected_rows() > 0;
+    return tx.exec(update_gift_asked, gift.purchase_id, bot_id, chat_id).affected_rows() > 0;
 }
 
-bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)
+bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& outcome)
 {
-    return store_gift_outcome(tx, purchase_id, {gift_call_state::waiting}, o);
+    return store_gift_outcome(tx, purchase_id, {gift_call_state::waiting}, outcome);
 }
 
-void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)
+void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& outcome)
 {
     // A stalled process may bring its response after the call has expired. A final response still counts, but the call
     // never waits again: rewards has been notified that it is unknown.
     std::vector after{gift_call_state::requested};
-    if (o.status == gift_outcome::kind::done || o.status == gift_outcome::kind::refused)
+    if (outcome.status == gift_outcome::kind::done || outcome.status == gift_outcome::kind::refused)
         after.push_back(gift_call_state::unknown);
-    if (o.status == gift_outcome::kind::done)
+    if (outcome.status == gift_outcome::kind::done)
         after.push_back(gift_call_state::not_completed);
-    store_gift_outcome(tx, purchase_id, after, o);
+    store_gift_outcome(tx, purchase_id, after, outcome);
 }
 
 std::int64_t expire_gift_calls(db::transaction& tx, std::chrono::seconds max_duration)
@@ -217,11 +219,12 @@ bool match_gift_transactions(
 {
     if (tx.exec(update_gift_cursor, from.bot_id, from.transactions_offset, count).affected_rows() == 0)
         return false;
-    for (const auto& p : paid) {
-        const auto claimed =
-            tx.exec(update_gift_claimed, from.bot_id, p.transaction_id, p.chat_id, p.gift_id, p.stars);
+    for (const auto& payment : paid) {
+        const auto claimed = tx.exec(update_gift_claimed, from.bot_id, payment.transaction_id,
+            payment.chat_id, payment.gift_id, payment.stars);
         if (claimed.empty())
-            tx.exec(insert_stray_gift, from.bot_id, p.transaction_id, p.chat_id, p.gift_id, p.stars);
+            tx.exec(insert_stray_gift, from.bot_id, payment.transaction_id, payment.chat_id, payment.gift_id,
+                payment.stars);
         else if (db::get<bool>(claimed[0], "is_news"))
             publish_gift_outcomes(tx, claimed);
     }

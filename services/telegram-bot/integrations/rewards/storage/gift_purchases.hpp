@@ -17,7 +17,7 @@
 namespace coursegate::telegram_bot {
 
 // Idempotent: a purchase is stored once.
-void enqueue_gift(db::transaction& tx, const events::gift_requested& e);
+void enqueue_gift(db::transaction& tx, const events::gift_requested& event);
 
 struct pending_gift
 {
@@ -36,14 +36,14 @@ std::optional<pending_gift> next_pending_gift(db::transaction& tx, const std::ve
 // Writes the intent. Only after true and the commit may the caller call sendGift, once. False: another call came
 // first, a transaction without a call shows that the receiver has this gift already (the gift is then done), or the
 // gift is rejected because the bot would spend more than `max_stars` in a day.
-bool begin_gift_call(db::transaction& tx, const pending_gift& g, std::int64_t bot_id, std::int64_t chat_id,
+bool begin_gift_call(db::transaction& tx, const pending_gift& gift, std::int64_t bot_id, std::int64_t chat_id,
     std::int64_t max_stars);
 
 // Stores a rejection or a pause that was found before the intent. False: the gift no longer waits, and nothing is
 // stored.
-bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
+bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& outcome);
 // Stores what the call gave, unless the list of transactions has settled it first.
-void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
+void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& outcome);
 
 // Calls older than `max_duration` become unknown, because their process has died. Gifts that have waited for a
 // day become not_completed. Returns how many calls are unknown.
