@@ -67,16 +67,16 @@ std::vector<daemon_token> read_daemons(runtime::environment& env)
                 "the token is too short: use at least 24 characters, for example from `openssl rand -hex 24`");
             continue;
         }
-        daemon_token d;
-        d.daemon = one.substr(0, colon);
-        d.token = base::secret(std::string(one.substr(colon + 1)));
-        log::register_secret(d.token);
+        daemon_token token;
+        token.daemon = one.substr(0, colon);
+        token.token = base::secret(std::string(one.substr(colon + 1)));
+        log::register_secret(token.token);
         for (const auto& other : out)
-            if (other.daemon != d.daemon && other.token.expose() == d.token.expose())
+            if (other.daemon != token.daemon && other.token.expose() == token.token.expose())
                 log::warning(
                     "two daemons have the same token in DAEMON_TOKENS: each can impersonate the other",
-                    {{"daemon", d.daemon}, {"other", other.daemon}});
-        out.push_back(std::move(d));
+                    {{"daemon", token.daemon}, {"other", other.daemon}});
+        out.push_back(std::move(token));
     }
     return out;
 }

@@ -135,9 +135,11 @@ constexpr std::chrono::seconds sign_in_deadline{60};
 
 struct route_target
 {
-    route_target(guarded_handler h) : handler(std::move(h.handler)), find_sender(std::move(h.find_sender)) {}
-    route_target(http::handler h, std::size_t limit, std::chrono::seconds timeout = {})
-        : handler(std::move(h)), body_limit(limit), deadline(timeout)
+    route_target(guarded_handler target)
+        : handler(std::move(target.handler)), find_sender(std::move(target.find_sender))
+    {}
+    route_target(http::handler target, std::size_t limit, std::chrono::seconds timeout = {})
+        : handler(std::move(target)), body_limit(limit), deadline(timeout)
     {}
 
     http::handler handler;
@@ -200,11 +202,13 @@ std::vector<http::route> routes(gateway& app)
     using namespace api_scope;
     // Accepts the admin token, and personal keys that have `scope` and whose owner satisfies `over`. For a
     // member of a team, the courses count where the member holds `needed`.
-    const auto tools = [&app](std::string_view scope, access_level over, right needed, api_handler u) {
-        return with_api_auth(app, {scope, over, false, needed}, u);
+    const auto tools = [&app](std::string_view scope, access_level over, right needed, api_handler handler) {
+        return with_api_auth(app, {scope, over, false, needed}, handler);
     };
-    const auto admin = [&app](api_handler u) { return with_api_auth(app, {}, u); };
-    const auto daemons = [&app](api_handler u) { return with_api_auth(app, {me, access_level::daemons}, u); };
+    const auto admin = [&app](api_handler handler) { return with_api_auth(app, {}, handler); };
+    const auto daemons = [&app](api_handler handler) {
+        return with_api_auth(app, {me, access_level::daemons}, handler);
+    };
     const auto open = [&app](public_page_handler page) {
         return route_target(
             [&app, page](http::request& request) { return run_public_page_handler(app, request, page); },

@@ -58,8 +58,9 @@ std::string http_error_message(int status, const std::string& body)
 
 struct json_api::impl
 {
-    impl(std::string url, base::secret t, std::string a, std::chrono::seconds p)
-        : base_url(std::move(url)), token(std::move(t)), actor(std::move(a)), timeout(p)
+    impl(std::string url, base::secret bearer_token, std::string acting_for, std::chrono::seconds wait_limit)
+        : base_url(std::move(url)), token(std::move(bearer_token)), actor(std::move(acting_for)),
+          timeout(wait_limit)
     {}
 
     std::string base_url;
@@ -72,17 +73,17 @@ struct json_api::impl
 
     http::client_request build_request(const std::string& method, const std::string& path) const
     {
-        http::client_request r;
-        r.method = method;
-        r.url = base_url + path;
-        r.deadline = timeout;
-        r.destination = destination;
-        r.headers.set("Accept", "application/json");
+        http::client_request request;
+        request.method = method;
+        request.url = base_url + path;
+        request.deadline = timeout;
+        request.destination = destination;
+        request.headers.set("Accept", "application/json");
         if (!token.empty())
-            r.headers.set("Authorization", "Bearer " + token.expose());
+            request.headers.set("Authorization", "Bearer " + token.expose());
         if (!actor.empty())
-            r.headers.set("X-Actor", actor);
-        return r;
+            request.headers.set("X-Actor", actor);
+        return request;
     }
 
     // Throws call_failed.
@@ -169,9 +170,9 @@ void json_api::follow_stream(const std::string& path, std::chrono::milliseconds 
         if (!parser.last_id().empty())
             request.headers.set("Last-Event-ID", parser.last_id());
         std::optional<base::result<int>> status;
-        const auto on_event = [&](const http::sse_event& e) {
-            const auto data = nlohmann::json::parse(e.data, nullptr, false);
-            return data.is_discarded() || take(e.event, data);
+        const auto on_event = [&](const http::sse_event& event) {
+            const auto data = nlohmann::json::parse(event.data, nullptr, false);
+            return data.is_discarded() || take(event.event, data);
         };
         const auto on_chunk = [&](std::string_view chunk) {
             failures = 0;

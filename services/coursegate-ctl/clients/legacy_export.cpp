@@ -85,13 +85,14 @@ legacy_password read_password(const nlohmann::json& row)
 void resolve_shared_stepik_ids(legacy_export& out)
 {
     std::map<std::string, legacy_user*> holders;
-    for (auto& p : out.people) {
-        if (p.stepik_user_id.empty())
+    for (auto& person : out.people) {
+        if (person.stepik_user_id.empty())
             continue;
-        const auto [holder, is_first] = holders.emplace(p.stepik_user_id, &p);
+        const auto [holder, is_first] = holders.emplace(person.stepik_user_id, &person);
         if (is_first)
             continue;
-        auto* loser = p.access.outlasts(holder->second->access) ? std::exchange(holder->second, &p) : &p;
+        auto* loser =
+            person.access.outlasts(holder->second->access) ? std::exchange(holder->second, &person) : &person;
         out.skipped.push_back(
             fmt::format("{}: Stepik ID {} also belongs to {}, whose access lasts at least as long",
                 loser->row, holder->first, holder->second->row));
@@ -168,37 +169,39 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
     for (const auto& row : tables["telegram_users"])
         at_telegram[field_text(row, "id")] = &row;
     for (const auto& row : tables["users"]) {
-        legacy_user p;
+        legacy_user person;
         const auto id = field_text(row, "id");
-        p.row = "users " + id;
-        p.email = field_text(row, "email");
-        p.first_name = field_text(row, "first_name");
-        p.last_name = field_text(row, "last_name");
-        p.stepik_user_id = field_text(row, "stepik_user_id");
-        if (p.stepik_user_id == "0")
-            p.stepik_user_id.clear();
-        p.code = parse_access_code(field_text(row, "boom_password"));
-        if (const auto other = codes.find(id); p.code.empty() && other != codes.end())
-            p.code = other->second;
-        p.access = legacy_access_of(passwords[id], !read_flag(row, p.row, "video_access"), today);
+        person.row = "users " + id;
+        person.email = field_text(row, "email");
+        person.first_name = field_text(row, "first_name");
+        person.last_name = field_text(row, "last_name");
+        person.stepik_user_id = field_text(row, "stepik_user_id");
+        if (person.stepik_user_id == "0")
+            person.stepik_user_id.clear();
+        person.code = parse_access_code(field_text(row, "boom_password"));
+        if (const auto other = codes.find(id); person.code.empty() && other != codes.end())
+            person.code = other->second;
+        person.access = legacy_access_of(passwords[id], !read_flag(row, person.row, "video_access"), today);
         const auto there = at_telegram.find(field_text(row, "telegram_id"));
         if (there != at_telegram.end()) {
-            p.phone = normalize_phone(field_text(*there->second, "phone"), p.row, out);
+            person.phone = normalize_phone(field_text(*there->second, "phone"), person.row, out);
             at_telegram.erase(there);
         }
         if (const auto role = field_text(row, "role"); !role.empty() && role != "0")
-            out.skipped.push_back(fmt::format("{}: the role of {} must be assigned again", p.row, p.email));
+            out.skipped.push_back(
+                fmt::format("{}: the role of {} must be assigned again", person.row, person.email));
         else {
             if (const auto telegram = field_text(row, "telegram_id"); telegram_ids.contains(telegram))
-                p.telegram_id = telegram;
+                person.telegram_id = telegram;
             if (const auto google = field_text(row, "google_sub"); google_subs.contains(google))
-                p.google_sub = google;
+                person.google_sub = google;
         }
-        if (p.email.empty())
-            out.skipped.push_back(p.row + ": has no email" +
-                                  (p.access.is_limited() ? ", so the end of access is NOT imported" : ""));
+        if (person.email.empty())
+            out.skipped.push_back(
+                person.row + ": has no email" +
+                (person.access.is_limited() ? ", so the end of access is NOT imported" : ""));
         else
-            out.people.push_back(std::move(p));
+            out.people.push_back(std::move(person));
     }
     resolve_shared_stepik_ids(out);
     for (const auto& row : tables["telegram_users"])
@@ -210,20 +213,21 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
 void add_video(
     legacy_export& out, const std::string& lesson, const std::string& code, const std::string& where)
 {
-    legacy_video v;
-    const auto [end, problem] = std::from_chars(lesson.data(), lesson.data() + lesson.size(), v.lesson_id);
+    legacy_video video;
+    const auto [end, problem] =
+        std::from_chars(lesson.data(), lesson.data() + lesson.size(), video.lesson_id);
     if (code.empty() || code == "None" || code == "null")
         return out.skipped.push_back(where + ": has no video");
     if (problem != std::errc() || end != lesson.data() + lesson.size())
         return out.skipped.push_back(where + ": has no lesson ID");
     for (const auto& other : out.videos) {
-        if (other.lesson_id == v.lesson_id && other.code == code)
+        if (other.lesson_id == video.lesson_id && other.code == code)
             return; // both the table and the menu have it
-        if (other.lesson_id == v.lesson_id)
-            ++v.part;
+        if (other.lesson_id == video.lesson_id)
+            ++video.part;
     }
-    v.code = code;
-    out.videos.push_back(std::move(v));
+    video.code = code;
+    out.videos.push_back(std::move(video));
 }
 
 // Skips the Python or JSON string literal that begins at `at`, and returns the position after its closing

@@ -98,17 +98,18 @@ struct api_request
     nlohmann::json body;
 };
 
-field_values parse_arguments(const usage& u, const arguments& args)
+field_values parse_arguments(const usage& syntax, const arguments& args)
 {
     field_values out;
     std::size_t position = 0;
-    for (const auto& w : u.args) {
-        if (!w.flag.empty() && args.has(w.flag))
-            out[w.field] = args.value(w.flag);
-        else if (w.flag.empty() && position < args.positional().size())
-            out[w.field] = args.positional()[position++];
-        else if (w.is_required)
-            throw usage_error("missing " + (w.flag.empty() ? base::to_lower(w.field) : w.flag));
+    for (const auto& argument : syntax.args) {
+        if (!argument.flag.empty() && args.has(argument.flag))
+            out[argument.field] = args.value(argument.flag);
+        else if (argument.flag.empty() && position < args.positional().size())
+            out[argument.field] = args.positional()[position++];
+        else if (argument.is_required)
+            throw usage_error(
+                "missing " + (argument.flag.empty() ? base::to_lower(argument.field) : argument.flag));
     }
     if (position < args.positional().size())
         throw usage_error(fmt::format("unexpected argument '{}'", args.positional()[position]));
@@ -139,14 +140,14 @@ std::string fill_placeholders(std::string text, const field_values& all, field_v
     return text;
 }
 
-api_request build_request(const api_command& c, const field_values& all)
+api_request build_request(const api_command& command, const field_values& all)
 {
     api_request out;
     auto left = all;
     field_values encoded;
     for (const auto& [name, text] : all)
         encoded[name] = base::percent_encode(text);
-    std::istringstream parts(c.request);
+    std::istringstream parts(command.request);
     std::string part;
     parts >> out.method >> part;
     out.target = fill_placeholders(part, encoded, left);
@@ -279,28 +280,30 @@ nlohmann::json call_route(
 try {
     return api.call(method, target, body);
 }
-catch (const call_failed& e) {
+catch (const call_failed& error) {
     const auto has_path = [&](const auto& route) { return route.path == target.substr(0, target.find('?')); };
     for (const auto& slice : slices::all())
-        if (e.status == 404 && slice.is_module && std::ranges::any_of(slice.routes, has_path))
+        if (error.status == 404 && slice.is_module && std::ranges::any_of(slice.routes, has_path))
             throw call_failed(
-                fmt::format("{}\nThis command requires the module {}.", e.what(), slice.service), e.status);
+                fmt::format("{}\nThis command requires the module {}.", error.what(), slice.service),
+                error.status);
     throw;
 }
 
-int run_api_command(const api_command& c, runtime::environment& env, const std::vector<std::string>& argv)
+int run_api_command(
+    const api_command& command, runtime::environment& env, const std::vector<std::string>& argv)
 {
-    const auto u = parse_usage(c.usage);
-    const bool changes = !c.request.starts_with("GET ");
+    const auto syntax = parse_usage(command.usage);
+    const bool changes = !command.request.starts_with("GET ");
     std::vector<std::string> valued, switches{"--json"};
-    for (const auto& w : u.args)
+    for (const auto& w : syntax.args)
         if (!w.flag.empty())
             (w.is_switch ? switches : valued).push_back(w.flag);
     const bool is_final = std::find(switches.begin(), switches.end(), "--yes") != switches.end();
     if (changes)
         switches.emplace_back("--dry-run");
     const arguments args{argv, valued, switches};
-    auto all = parse_arguments(u, args);
+    auto all = parse_arguments(syntax, args);
     all.erase("yes");
     const auto url = env.url("GATEWAY_URL", "URL of the gateway API");
     const auto token = env.secret("GATEWAY_TOKEN", "token for the gateway API");
@@ -310,7 +313,7 @@ int run_api_command(const api_command& c, runtime::environment& env, const std::
         if (all.contains(person))
             all[person] = resolve_user(api, all[person], changes ? match_mode::exact : match_mode::partial);
 
-    auto request = build_request(c, all);
+    auto request = build_request(command, all);
     const bool is_dry = args.has("--dry-run") || (is_final && !args.has("--yes"));
     if (changes)
         request.body["dry_run"] = is_dry;
@@ -326,8 +329,8 @@ int run_api_command(const api_command& c, runtime::environment& env, const std::
         fmt::print("{}\n", response.dump(2));
     else if (response.contains("changes"))
         print_changes(response);
-    else if (!c.rows.empty())
-        print_rows(response, c.rows);
+    else if (!command.rows.empty())
+        print_rows(response, command.rows);
     else
         print_all_fields(response);
     if (changes && is_dry)
@@ -343,11 +346,11 @@ int run_api_command(const api_command& c, runtime::environment& env, const std::
 std::vector<command> api_commands()
 {
     std::vector<command> out;
-    for (const auto& c : table)
-        out.push_back({parse_usage(c.usage).name,
-            c.usage + (c.request.starts_with("GET ") ? " [--json]" : " [--dry-run] [--json]"), c.description,
-            [&c](runtime::environment& env, const std::vector<std::string>& argv) {
-                return run_api_command(c, env, argv);
+    for (const auto& command : table)
+        out.push_back({parse_usage(command.usage).name,
+            command.usage + (command.request.starts_with("GET ") ? " [--json]" : " [--dry-run] [--json]"),
+            command.description, [&command](runtime::environment& env, const std::vector<std::string>& argv) {
+                return run_api_command(command, env, argv);
             }});
     return out;
 }
@@ -377,11 +380,11 @@ std::string resolve_user(json_api& api, const std::string& who, match_mode how)
 
 void print_changes(const nlohmann::json& response)
 {
-    for (const auto& c : response["changes"]) {
-        fmt::print("{} {}\n", c["action"].get<std::string>(), c["target"].get<std::string>());
-        const auto& before = c["before"];
-        if (c["after"].is_object())
-            for (const auto& [name, value] : c["after"].items())
+    for (const auto& change : response["changes"]) {
+        fmt::print("{} {}\n", change["action"].get<std::string>(), change["target"].get<std::string>());
+        const auto& before = change["before"];
+        if (change["after"].is_object())
+            for (const auto& [name, value] : change["after"].items())
                 if (const auto old =
                         before.is_object() ? before.value(name, nlohmann::json()) : nlohmann::json();
                     old != value)

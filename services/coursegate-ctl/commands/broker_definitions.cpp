@@ -28,31 +28,31 @@ std::string escape_regex(const std::string& text)
     return out;
 }
 
-// The routing keys that `s` may publish under: its events, probes of its own queues (libs/amqp), and requests
+// The routing keys that `slice` may publish under: its events, probes of its own queues (libs/amqp), and requests
 // that other daemons redrive their dead letters.
-std::string publishable_keys_regex(const slices::slice& s)
+std::string publishable_keys_regex(const slices::slice& slice)
 {
-    auto out = fmt::format("probe\\.{}\\..*", escape_regex(s.service));
-    if (s.redrives)
+    auto out = fmt::format("probe\\.{}\\..*", escape_regex(slice.service));
+    if (slice.redrives)
         out += "|redrive\\..*";
-    for (const auto& key : s.publishes)
+    for (const auto& key : slice.publishes)
         out += "|" + escape_regex(key);
     return "^(" + out + ")$";
 }
 
-// Matches the queues of `s`, without the prefix. Permissions do not tell queues from exchanges, so the names
+// Matches the queues of `slice`, without the prefix. Permissions do not tell queues from exchanges, so the names
 // of its two exchanges are excluded.
-std::string queues_regex(const slices::slice& s)
+std::string queues_regex(const slices::slice& slice)
 {
-    return escape_regex(s.service) + "\\.(?!(copies|disabled)$).*";
+    return escape_regex(slice.service) + "\\.(?!(copies|disabled)$).*";
 }
 
 // From RabbitMQ 4.2.7 on, counting a queue's messages takes any one permission on it. `write` is the harmless
 // one: it only allows binding the queue to an exchange that the user may read, and a daemon may read none.
-std::string writable_names_regex(const slices::slice& s)
+std::string writable_names_regex(const slices::slice& slice)
 {
-    auto out = "events|events-missed|unrouted|" + escape_regex(s.service) + "\\.copies";
-    if (s.service == "monitor") // It counts the messages of every queue.
+    auto out = "events|events-missed|unrouted|" + escape_regex(slice.service) + "\\.copies";
+    if (slice.service == "monitor") // It counts the messages of every queue.
         for (const auto& other : slices::all())
             out += "|" + queues_regex(other);
     return out;
@@ -73,17 +73,17 @@ nlohmann::json broker_definitions(const std::string& prefix, const login& admin,
     permissions.push_back(
         {{"user", admin.user}, {"vhost", vhost}, {"configure", ".*"}, {"write", ".*"}, {"read", ".*"}});
 
-    const auto p = escape_regex(prefix);
+    const auto escaped_prefix = escape_regex(prefix);
     for (const auto& slice : slices::all()) {
         const auto found = daemons.find(slice.service);
         if (found == daemons.end() || found->second.user == admin.user) // a shared user keeps its rights
             continue;
         const auto& user = found->second.user;
         add_user(found->second, "");
-        const auto dead = slice.redrives ? fmt::format("|{}\\..*\\.dead", p) : std::string();
+        const auto dead = slice.redrives ? fmt::format("|{}\\..*\\.dead", escaped_prefix) : std::string();
         permissions.push_back({{"user", user}, {"vhost", vhost}, {"configure", "^$"},
-            {"write", fmt::format("^{}\\.({})$", p, writable_names_regex(slice))},
-            {"read", fmt::format("^({}\\.{}{})$", p, queues_regex(slice), dead)}});
+            {"write", fmt::format("^{}\\.({})$", escaped_prefix, writable_names_regex(slice))},
+            {"read", fmt::format("^({}\\.{}{})$", escaped_prefix, queues_regex(slice), dead)}});
         topics.push_back({{"user", user}, {"vhost", vhost}, {"exchange", prefix + ".events"},
             {"write", publishable_keys_regex(slice)}, {"read", "^$"}});
         // `write` on the queue `unrouted` also covers the exchange of that name, so no routing key is allowed.

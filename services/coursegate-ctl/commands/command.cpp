@@ -203,13 +203,13 @@ const command* match_command(std::vector<std::string>& argv)
 {
     const command* best = nullptr;
     std::size_t longest = 0;
-    for (const auto& c : all_commands()) {
-        const auto size = static_cast<std::size_t>(std::count(c.name.begin(), c.name.end(), ' ')) + 1;
+    for (const auto& entry : all_commands()) {
+        const auto size = static_cast<std::size_t>(std::count(entry.name.begin(), entry.name.end(), ' ')) + 1;
         if (size > longest && size <= argv.size() &&
-            c.name == fmt::format("{}",
-                          fmt::join(argv.begin(), argv.begin() + static_cast<std::ptrdiff_t>(size), " ")))
+            entry.name == fmt::format("{}",
+                              fmt::join(argv.begin(), argv.begin() + static_cast<std::ptrdiff_t>(size), " ")))
         {
-            best = &c;
+            best = &entry;
             longest = size;
         }
     }

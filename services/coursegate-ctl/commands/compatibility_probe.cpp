@@ -51,98 +51,104 @@ std::string ask_or_cancel(const std::string& question)
 // Keys come from the environment, because other users of the machine can read a command line.
 probe::settings read_probe_settings(runtime::environment& env, const arguments& args)
 {
-    probe::settings s;
-    s.stepik_url = env.url("STEPIK_URL", "base URL of Stepik", "https://stepik.org");
-    s.boomstream_url = env.url("BOOMSTREAM_URL", "base URL of Boomstream", "https://boomstream.com");
-    s.player_url =
+    probe::settings settings;
+    settings.stepik_url = env.url("STEPIK_URL", "base URL of Stepik", "https://stepik.org");
+    settings.boomstream_url = env.url("BOOMSTREAM_URL", "base URL of Boomstream", "https://boomstream.com");
+    settings.player_url =
         env.url("BOOMSTREAM_PLAY_URL", "base URL of the video player", "https://play.boomstream.com");
-    s.site_url = env.url("APP_URL", "public URL of the site", "");
-    s.stepik_calls_per_second =
+    settings.site_url = env.url("APP_URL", "public URL of the site", "");
+    settings.stepik_calls_per_second =
         env.number("STEPIK_REQUESTS_PER_SECOND", "maximum Stepik requests per second", 0.1, 100'000, 2);
-    s.client_id = env.text("STEPIK_CLIENT_ID", "client ID of the Stepik application for the course", "");
-    s.client_secret = env.secret("STEPIK_CLIENT_SECRET", "client secret of that application", false);
-    s.api_key = env.secret("BOOMSTREAM_API_KEY", "API key of the Boomstream project", false);
-    s.subscription = env.text("BOOMSTREAM_SUBSCRIPTION", "Boomstream subscription code of the course", "");
-    s.sign_in_client_id =
+    settings.client_id =
+        env.text("STEPIK_CLIENT_ID", "client ID of the Stepik application for the course", "");
+    settings.client_secret = env.secret("STEPIK_CLIENT_SECRET", "client secret of that application", false);
+    settings.api_key = env.secret("BOOMSTREAM_API_KEY", "API key of the Boomstream project", false);
+    settings.subscription =
+        env.text("BOOMSTREAM_SUBSCRIPTION", "Boomstream subscription code of the course", "");
+    settings.sign_in_client_id =
         env.text("STEPIK_LOGIN_CLIENT_ID", "client ID of the Stepik sign-in application", "");
-    s.sign_in_client_secret =
+    settings.sign_in_client_secret =
         env.secret("STEPIK_LOGIN_CLIENT_SECRET", "client secret of that application", false);
-    s.course_id = args.number("--course", 0, 1);
-    s.student_email = args.value("--learner");
-    s.videos = args.values("--video");
-    s.may_write = args.has("--yes");
-    s.max_pass_delay = std::chrono::seconds(
-        std::min<std::int64_t>(args.number("--max-delay", s.max_pass_delay.count(), 1), 3600));
-    s.is_cancelled = [] { return is_probe_cancelled.load(); };
+    settings.course_id = args.number("--course", 0, 1);
+    settings.student_email = args.value("--learner");
+    settings.videos = args.values("--video");
+    settings.may_write = args.has("--yes");
+    settings.max_pass_delay = std::chrono::seconds(
+        std::min<std::int64_t>(args.number("--max-delay", settings.max_pass_delay.count(), 1), 3600));
+    settings.is_cancelled = [] { return is_probe_cancelled.load(); };
     if (args.has("--person"))
-        s.ask = ask_or_cancel;
-    return s;
+        settings.ask = ask_or_cancel;
+    return settings;
 }
 
-void ask_for_missing_settings(probe::settings& s)
+void ask_for_missing_settings(probe::settings& settings)
 {
     const auto reply = [](const std::string& question) { return input::normalize_ascii(ask(question, "")); };
-    if (s.course_id == 0)
-        s.course_id =
+    if (settings.course_id == 0)
+        settings.course_id =
             arguments({"--course", reply("Stepik course ID")}, {"--course"}, {}).number("--course", 0, 1);
-    if (s.client_id.empty())
-        s.client_id = reply("Stepik client ID");
-    if (s.client_secret.empty())
-        s.client_secret = base::secret(reply("Client secret"));
-    if (s.api_key.empty())
-        s.api_key = base::secret(reply("Boomstream API key"));
-    if (s.student_email.empty())
-        s.student_email = reply("Email of a test student enrolled in the course (optional)");
-    while (s.videos.size() < 2) {
+    if (settings.client_id.empty())
+        settings.client_id = reply("Stepik client ID");
+    if (settings.client_secret.empty())
+        settings.client_secret = base::secret(reply("Client secret"));
+    if (settings.api_key.empty())
+        settings.api_key = base::secret(reply("Boomstream API key"));
+    if (settings.student_email.empty())
+        settings.student_email = reply("Email of a test student enrolled in the course (optional)");
+    while (settings.videos.size() < 2) {
         auto video = reply(fmt::format(
-            "Code of spare video {} of 2 (leave empty for read-only checks)", s.videos.size() + 1));
+            "Code of spare video {} of 2 (leave empty for read-only checks)", settings.videos.size() + 1));
         if (video.empty()) {
-            s.videos.clear();
+            settings.videos.clear();
             return;
         }
-        s.videos.push_back(std::move(video));
+        settings.videos.push_back(std::move(video));
     }
-    s.may_write =
+    settings.may_write =
         reply(
             "The probe will create two subscriptions named CG-test-… with these videos and a few test\n"
             "buyers, then delete them. Until then, the videos require an access code. Enter yes to allow this") ==
         "yes";
 }
 
-void validate_probe_settings(probe::settings& s)
+void validate_probe_settings(probe::settings& settings)
 {
-    if (s.course_id == 0)
+    if (settings.course_id == 0)
         throw usage_error("--course is missing");
-    for (const auto& [name, is_missing] : {std::pair{"STEPIK_CLIENT_ID", s.client_id.empty()},
-             {"STEPIK_CLIENT_SECRET", s.client_secret.empty()}, {"BOOMSTREAM_API_KEY", s.api_key.empty()}})
+    for (const auto& [name, is_missing] : {std::pair{"STEPIK_CLIENT_ID", settings.client_id.empty()},
+             {"STEPIK_CLIENT_SECRET", settings.client_secret.empty()},
+             {"BOOMSTREAM_API_KEY", settings.api_key.empty()}})
         if (is_missing)
             throw usage_error(fmt::format("{} is missing", name));
-    for (auto& video : s.videos) {
+    for (auto& video : settings.videos) {
         const auto code = input::parse_media_code(video).value;
         if (!code.has_value())
             throw usage_error("--video must be a video URL or a code of 8 letters and digits");
         video = *code;
     }
-    if ((s.may_write || !s.videos.empty()) && (s.videos.size() != 2 || s.videos[0] == s.videos[1]))
+    if ((settings.may_write || !settings.videos.empty()) &&
+        (settings.videos.size() != 2 || settings.videos[0] == settings.videos[1]))
         throw usage_error("--video must be given twice, with different videos");
-    if (s.student_email.empty())
+    if (settings.student_email.empty())
         return;
-    const auto email = input::parse_email(s.student_email).value;
+    const auto email = input::parse_email(settings.student_email).value;
     if (!email.has_value())
         throw usage_error("--learner must be an email address");
-    s.student_email = *email;
+    settings.student_email = *email;
 }
 
 void print_verdicts(const probe::result& found)
 {
     using probe::verdict;
-    for (const auto& a : probe::assumptions()) {
-        const auto v = found.summary.verdict_of(a.id);
-        const auto* word = v == verdict::holds ? "holds" : v == verdict::fails ? "fails" : "not tested";
-        auto line = fmt::format("{:<4}{:<11} {}", a.id, word, a.claim);
-        if (const auto& detail = found.details.find(a.id)->second; !detail.empty())
+    for (const auto& assumption : probe::assumptions()) {
+        const auto verdict = found.summary.verdict_of(assumption.id);
+        const auto* word = verdict == verdict::holds   ? "holds"
+                           : verdict == verdict::fails ? "fails"
+                                                       : "not tested";
+        auto line = fmt::format("{:<4}{:<11} {}", assumption.id, word, assumption.claim);
+        if (const auto& detail = found.details.find(assumption.id)->second; !detail.empty())
             line += " [" + detail + "]";
-        fmt::print("{}{}\n", line, v == verdict::fails ? fmt::format(" {}", a.advice) : "");
+        fmt::print("{}{}\n", line, verdict == verdict::fails ? fmt::format(" {}", assumption.advice) : "");
     }
     fmt::print("\n{}\n", format_probe_summary(found.summary));
 }
@@ -191,30 +197,31 @@ int run_probe(runtime::environment& env, const std::vector<std::string>& argv)
         argv, {"--course", "--video", "--learner", "--max-delay", "--report"}, {"--yes", "--person"}};
     if (!args.positional().empty())
         throw usage_error("takes no positional arguments");
-    auto s = read_probe_settings(env, args);
+    auto settings = read_probe_settings(env, args);
     const auto database_url =
         env.secret("MIGRATE_DATABASE_URL", "PostgreSQL URL of the database owner", false);
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();
     if (::isatty(STDIN_FILENO) != 0 && !args.has("--yes"))
-        ask_for_missing_settings(s);
-    validate_probe_settings(s);
+        ask_for_missing_settings(settings);
+    validate_probe_settings(settings);
     const auto path = args.value("--report", "coursegate-probe.json");
     std::ofstream report(path);
     if (!report)
         throw usage_error("--report: " + path + " cannot be written");
 
     cancel_on_signals();
-    fmt::print("Testing course {}. This takes about a minute; Ctrl-C cleans up and stops.\n", s.course_id);
+    fmt::print(
+        "Testing course {}. This takes about a minute; Ctrl-C cleans up and stops.\n", settings.course_id);
     std::fflush(stdout);
     boost::asio::io_context loop;
-    auto running = boost::asio::co_spawn(loop, probe::run(s), boost::asio::use_future);
+    auto running = boost::asio::co_spawn(loop, probe::run(settings), boost::asio::use_future);
     loop.run();
     const auto found = running.get();
 
     fmt::print("\n");
     print_verdicts(found);
-    const auto player = record_verdicts(database_url, s.course_id, found.summary);
+    const auto player = record_verdicts(database_url, settings.course_id, found.summary);
     fmt::print("{}\n", describe_playback(player));
     if (!(report << probe::with_player_status(found.report, player ? base::name_of(*player) : "",
                         player == faults::player_status::reporting)

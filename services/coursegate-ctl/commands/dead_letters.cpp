@@ -27,10 +27,10 @@ std::string resolve_queue_name(const std::string& word)
 {
     const auto name = word.ends_with(".dead") ? word.substr(0, word.size() - 5) : word;
     std::string known;
-    for (const auto& q : slices::full_topology().queues) {
-        if (name == q.name || name.ends_with("." + q.name))
-            return q.name;
-        known += "\n  " + q.name;
+    for (const auto& queue : slices::full_topology().queues) {
+        if (name == queue.name || name.ends_with("." + queue.name))
+            return queue.name;
+        known += "\n  " + queue.name;
     }
     throw usage_error(fmt::format("unknown queue '{}'; available queues:{}", word, known));
 }
@@ -146,11 +146,11 @@ int list_queues(json_api& api, const std::string& queue, const nlohmann::json& w
 
 int print_messages(const nlohmann::json& found)
 {
-    for (const auto& m : found.at("messages")) {
-        fmt::print("{}  {}\n", m["message_id"].get<std::string>(), m["type"].get<std::string>());
+    for (const auto& message : found.at("messages")) {
+        fmt::print("{}  {}\n", message["message_id"].get<std::string>(), message["type"].get<std::string>());
         for (const auto* const name : {"reason", "handler", "failed_at", "body"})
-            fmt::print("  {:<9} {}\n", name, m[name].get<std::string>());
-        if (m["already_processed"].get<bool>())
+            fmt::print("  {:<9} {}\n", name, message[name].get<std::string>());
+        if (message["already_processed"].get<bool>())
             fmt::print("  already processed\n");
     }
     fmt::print("{} of {} shown\n", found.at("messages").size(), read_count_field(found, "found"));
@@ -180,15 +180,15 @@ void print_redrive_result(const nlohmann::json& result, std::int64_t limit)
     fmt::print("{} processed, {} already processed, {} failed again, {} pending\n",
         read_count_field(result, "done"), read_count_field(result, "previously_processed"),
         read_count_field(result, "failed_again"), read_count_field(result, "in_queue"));
-    for (const auto& m : result.at("messages")) {
+    for (const auto& message : result.at("messages")) {
         if (limit-- == 0) {
             fmt::print("  …\n");
             break;
         }
-        auto outcome = m["outcome"].get<std::string>();
+        auto outcome = message["outcome"].get<std::string>();
         std::replace(outcome.begin(), outcome.end(), '_', ' ');
-        fmt::print(
-            "  {}  {}  {}\n", m["message_id"].get<std::string>(), outcome, m["reason"].get<std::string>());
+        fmt::print("  {}  {}  {}\n", message["message_id"].get<std::string>(), outcome,
+            message["reason"].get<std::string>());
     }
 }
 

@@ -51,8 +51,8 @@ auto wait_for(const std::string& what, F check)
             if (auto found = check())
                 return *found;
         }
-        catch (const call_failed& e) {
-            last = e.what();
+        catch (const call_failed& error) {
+            last = error.what();
         }
         if (std::chrono::steady_clock::now() > ends_at)
             throw call_failed(
@@ -121,10 +121,11 @@ std::vector<student> enrol_demo_students(json_api& sandbox, json_api& gateway, s
     for (const auto id : new_student_ids(base::now(), count))
         wanted.push_back({{"user", id}}); // names and emails follow from the id
     const auto made = sandbox.post("/control/students", {{"course", sample_course}, {"list", wanted}});
-    for (const auto& s : made["students"]) {
-        out.push_back({s["user"].get<std::int64_t>(), find_or_create_account(gateway, s, language)});
+    for (const auto& student : made["students"]) {
+        out.push_back(
+            {student["user"].get<std::int64_t>(), find_or_create_account(gateway, student, language)});
         known.students[out.back().user_id] =
-            s["first_name"].get<std::string>() + " " + s["last_name"].get<std::string>();
+            student["first_name"].get<std::string>() + " " + student["last_name"].get<std::string>();
     }
     return out;
 }
@@ -259,8 +260,7 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
     fmt::print("{} students enrolled; simulating {} passed lessons\n\n", students.size(), passes);
     std::fflush(stdout);
 
-    // Passes, by (user id, lesson), with the moment they happened; grants are awaited on a thread of their
-    // own.
+    // When each (user id, lesson) was passed. Another thread waits for the grants.
     std::mutex mutex;
     std::map<std::pair<std::string, std::int64_t>, base::time_point> passed_at;
     std::promise<void> listening;
@@ -268,7 +268,6 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
     std::atomic<bool> failed = false;
     const auto expected =
         std::min<std::int64_t>(passes, student_count * static_cast<std::int64_t>(lessons.size()));
-
     const auto since = base::to_iso8601(base::now());
     auto follower = std::async(std::launch::async, [&] {
         json_api stream{gateway_url, token};
@@ -294,9 +293,9 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
             });
     });
 
-    for (std::int64_t n = 0; n < expected; ++n) {
-        const auto& who = students[static_cast<std::size_t>(n % student_count)];
-        const auto lesson = lessons[static_cast<std::size_t>(n / student_count)];
+    for (std::int64_t pass = 0; pass < expected; ++pass) {
+        const auto& who = students[static_cast<std::size_t>(pass % student_count)];
+        const auto lesson = lessons[static_cast<std::size_t>(pass / student_count)];
         {
             const std::lock_guard lock(mutex);
             const auto response = sandbox.post(
@@ -313,9 +312,8 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
             failed ? "; Boomstream rejected some, see above" : "; see coursegate-ctl status");
         return 1;
     }
-    if (!args.has("--no-modules"))
-        seed_modules(
-            sandbox, gateway, lessons.size()); // last, so that no grant waits for the graduate's videos
+    if (!args.has("--no-modules")) // last, so that no grant waits for the graduate's videos
+        seed_modules(sandbox, gateway, lessons.size());
     fmt::print("\n{} lessons passed, {} videos unlocked\n", expected, confirmed.load());
     return 0;
 }

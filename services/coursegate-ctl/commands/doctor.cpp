@@ -115,31 +115,31 @@ std::string restart_command(const std::vector<std::string>& instances)
                                  : "systemctl restart coursegate.target";
 }
 
-void check_settings(diagnostics& x)
+void check_settings(diagnostics& checks)
 {
-    enable_configured_modules(x.all);
-    if (auto warning = removed_settings_warning(x.all); !warning.empty())
-        x.note(std::move(warning));
+    enable_configured_modules(checks.all);
+    if (auto warning = removed_settings_warning(checks.all); !warning.empty())
+        checks.note(std::move(warning));
     auto all = read_settings_file();
     if (all.empty())
-        return x.skip("they come from the environment, and each daemon checks its own");
+        return checks.skip("they come from the environment, and each daemon checks its own");
     for (const auto& [name, value] : all)
         if (!is_known_setting(name)) // not a problem, because a rollback leaves newer settings
-            x.note("warning: unknown setting " + name + " is ignored; check its spelling");
+            checks.note("warning: unknown setting " + name + " is ignored; check its spelling");
     if (const auto missing = generate_missing_settings(all, settings_by_daemon()); !missing.empty())
-        x.add({.what = fmt::format("missing: {}", fmt::join(missing, ", ")),
+        checks.add({.what = fmt::format("missing: {}", fmt::join(missing, ", ")),
             .fix = "coursegate-ctl upgrade",
             .page = "settingsmissing",
             .breaks = {"settings", "upgrade"}});
     for (const auto& error : validate_settings(all))
-        x.add({.what = error,
+        checks.add({.what = error,
             .fix = "coursegate-ctl setup --set NAME=VALUE",
             .page = "settingsmissing",
             .breaks = {"settings"}});
     using std::filesystem::perms;
     if ((std::filesystem::status(settings_path()).permissions() & (perms::group_all | perms::others_all)) !=
         perms::none)
-        x.add({"secrets are readable by users other than root", "chmod 600 " + settings_path(),
+        checks.add({"secrets are readable by users other than root", "chmod 600 " + settings_path(),
             "settingsmissing"});
     for (const auto& [name, path] : all) {
         if (!name.ends_with("_FILE") || name.find("_CA_FILE") != name.npos) // certificates are public
@@ -147,15 +147,15 @@ void check_settings(diagnostics& x)
         std::error_code missing;
         const auto file = std::filesystem::status(path, missing);
         if (!missing && (file.permissions() & perms::others_read) != perms::none)
-            x.add({"world-readable secret file: " + name, "chmod o-r " + path, "settingsmissing"});
+            checks.add({"world-readable secret file: " + name, "chmod o-r " + path, "settingsmissing"});
     }
 }
 
 // systemd has kept the settings with which each daemon was started.
-void check_applied_settings(diagnostics& x)
+void check_applied_settings(diagnostics& checks)
 {
     const auto all = read_settings_file();
-    if (!are_daemons_started() || x.waits_for({"settings", "upgrade"}))
+    if (!are_daemons_started() || checks.waits_for({"settings", "upgrade"}))
         return;
     std::set<std::string> changed;
     components outdated;
@@ -172,46 +172,47 @@ void check_applied_settings(diagnostics& x)
             }
     }
     if (!changed.empty())
-        x.add({.what = "changed after the daemons started: " + short_list({changed.begin(), changed.end()}),
-            .fix = "coursegate-ctl setup",
-            .page = "settingsmissing",
-            .breaks = outdated});
+        checks.add(
+            {.what = "changed after the daemons started: " + short_list({changed.begin(), changed.end()}),
+                .fix = "coursegate-ctl setup",
+                .page = "settingsmissing",
+                .breaks = outdated});
 }
 
 // One finding for all daemons that a server refuses. `error_of` gets a daemon, and the name of its setting.
-void check_logins(diagnostics& x, const std::string& prefix, finding refusal,
+void check_logins(diagnostics& checks, const std::string& prefix, finding refusal,
     const std::function<std::string(const std::string&, const std::string&)>& error_of)
 {
     std::vector<std::string> refused;
     for (const auto& daemon : enabled_daemon_names())
-        if (const auto name = prefix + daemon_setting_suffix(daemon); !x.all[name].empty())
+        if (const auto name = prefix + daemon_setting_suffix(daemon); !checks.all[name].empty())
             if (const auto error = error_of(daemon, name); !error.empty()) {
                 refused.push_back(daemon);
                 refusal.what = short_list(refused) + " cannot connect: " + error;
                 refusal.breaks.insert(daemon);
             }
     if (!refused.empty())
-        x.add(refusal);
+        checks.add(refusal);
 }
 
 // Returns whether the database has all tables of this version.
-bool check_migrations(diagnostics& x, db::session& owner)
+bool check_migrations(diagnostics& checks, db::session& owner)
 {
     const auto migrations = db::compare_migrations(owner, slices::migrations());
     const components breaks{"database", "upgrade"};
     if (!migrations.conflicts.empty())
-        x.add({"migrated by a different version: " + migrations.conflicts.front(), "install that version",
-            "versionsdiffer", {}, breaks});
+        checks.add({"migrated by a different version: " + migrations.conflicts.front(),
+            "install that version", "versionsdiffer", {}, breaks});
     else if (!migrations.pending.empty())
-        x.add({"pending migrations: " + short_list(migrations.pending), "coursegate-ctl upgrade",
+        checks.add({"pending migrations: " + short_list(migrations.pending), "coursegate-ctl upgrade",
             "versionsdiffer", {"upgrade"}, breaks});
     else if (is_upgrade_pending(owner)) // the daemons wait even if this version has no migration
-        x.add({"not upgraded to version " COURSEGATE_VERSION, "coursegate-ctl upgrade", "versionsdiffer",
+        checks.add({"not upgraded to version " COURSEGATE_VERSION, "coursegate-ctl upgrade", "versionsdiffer",
             {"upgrade"}, breaks});
     else {
         if (!migrations.newer_version.empty())
-            x.add({.what = "rolled back from version " + migrations.newer_version +
-                           ", whose queues keep collecting messages",
+            checks.add({.what = "rolled back from version " + migrations.newer_version +
+                                ", whose queues keep collecting messages",
                 .fix = "upgrade again soon",
                 .page = "versionsdiffer",
                 .is_warning = true});
@@ -220,92 +221,94 @@ bool check_migrations(diagnostics& x, db::session& owner)
     return false;
 }
 
-void check_database(diagnostics& x, const db::settings& login)
+void check_database(diagnostics& checks, const db::settings& login)
 {
-    x.add_limits(check_database_limits(x.all));
-    auto& owner = x.owner.emplace(login);
+    checks.add_limits(check_database_limits(checks.all));
+    auto& owner = checks.owner.emplace(login);
     if (const auto error = use_installed_modules(owner); !error.empty())
-        x.add({error, "coursegate-ctl modules repair", "modulesdiffer", {}, {"settings"}});
-    if (!check_migrations(x, owner))
+        checks.add({error, "coursegate-ctl modules repair", "modulesdiffer", {}, {"settings"}});
+    if (!check_migrations(checks, owner))
         return;
-    check_logins(x, "DATABASE_URL_", {"", "coursegate-ctl migrate", "databasedown"},
+    check_logins(checks, "DATABASE_URL_", {"", "coursegate-ctl migrate", "databasedown"},
         [&](const std::string& daemon, const std::string& name) {
-            return database_login_error({{"DATABASE_URL", x.all[name]}}, daemon);
+            return database_login_error({{"DATABASE_URL", checks.all[name]}}, daemon);
         });
     if (const auto problem = disk_space_error(owner); !problem.empty())
-        x.add({"writes fail: " + problem, "free up disk space", "diskfillingup", {"disk"},
+        checks.add({"writes fail: " + problem, "free up disk space", "diskfillingup", {"disk"},
             {"database", "disk"}});
     const auto server = read_server_state(owner);
     if (server.version < 150000)
-        x.add({"PostgreSQL 15 or later is required", "pg_upgradecluster", "versionsdiffer"});
+        checks.add({"PostgreSQL 15 or later is required", "pg_upgradecluster", "versionsdiffer"});
     if (server.connections * 10 > server.max_connections * 9)
-        x.add({fmt::format("{} of {} connections are in use", server.connections, server.max_connections),
-            "run fewer instances or increase max_connections", "databaseconnectionshigh"});
+        checks.add(
+            {fmt::format("{} of {} connections are in use", server.connections, server.max_connections),
+                "run fewer instances or increase max_connections", "databaseconnectionshigh"});
     if (std::abs(server.clock_ahead) > 2)
-        x.add({"clock differs from the clock of this host", "timedatectl set-ntp true", "clockskew"});
+        checks.add({"clock differs from the clock of this host", "timedatectl set-ntp true", "clockskew"});
     for (const auto& lock : server.locks)
-        x.add({lock, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'", "databaselocked",
-            {}, {"database"}});
-    if (const auto keys = x.all["SECRET_KEY"]; !keys.empty() && server.locks.empty())
+        checks.add({lock, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'",
+            "databaselocked", {}, {"database"}});
+    if (const auto keys = checks.all["SECRET_KEY"]; !keys.empty() && server.locks.empty())
         if (const auto boxes = count_encrypted_secrets(owner, keys); boxes.undecryptable > 0)
-            x.add({fmt::format("SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
+            checks.add({fmt::format(
+                            "SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
                 "append the previous key (SECRET_KEY=current,old) and restart; if it is lost, run coursegate-ctl discard-secrets",
                 "settingsmissing", {}, {"settings"}});
 }
 
 // A new RabbitMQ listens on all interfaces, and has the administrator guest:guest for every process of its machine.
-void check_broker_exposure(diagnostics& x)
+void check_broker_exposure(diagnostics& checks)
 {
-    if (!has_systemd_units() || !is_broker_local(x.all))
+    if (!has_systemd_units() || !is_broker_local(checks.all))
         return;
     constexpr int is_ours = 3, is_shared = 4;
     const auto open = run_program({"bash", daemon_path("restrict-broker"), "--check"});
     const auto exposed = "it listens beyond loopback, on the ports " + open.output;
     if (open.code == is_ours) // setup also deletes guest
-        return x.add({exposed, "coursegate-ctl setup --yes", "settingsmissing"});
+        return checks.add({exposed, "coursegate-ctl setup --yes", "settingsmissing"});
     if (open.code == is_shared)
-        x.add({.what = exposed,
+        checks.add({.what = exposed,
             .fix = "block them in the firewall; setup leaves a shared or customised broker alone",
             .page = "settingsmissing",
             .is_warning = true});
-    auto as_guest = x.all;
+    auto as_guest = checks.all;
     const std::string name_and_password = "guest";
-    as_guest["AMQP_URL"] = url_with_login(x.all["AMQP_URL"], name_and_password, name_and_password);
+    as_guest["AMQP_URL"] = url_with_login(checks.all["AMQP_URL"], name_and_password, name_and_password);
     if (broker_login_error(as_guest, "AMQP_URL", "coursegate-ctl").empty())
-        x.add({"any local program can log in as guest and read all queues", "rabbitmqctl delete_user guest",
-            "settingsmissing"});
+        checks.add({"any local program can log in as guest and read all queues",
+            "rabbitmqctl delete_user guest", "settingsmissing"});
 }
 
-void check_broker(diagnostics& x, const amqp::settings& broker)
+void check_broker(diagnostics& checks, const amqp::settings& broker)
 {
     const auto topology = slices::full_topology();
     amqp::inspector inspector{broker};
     // An upgrade creates the queues and the permissions of its version.
     if (const auto missing = amqp::topology_guard(broker, topology).find_missing(); !missing.empty())
-        x.add({subject(missing) + " missing", "coursegate-ctl migrate", "unroutedevents", {"upgrade"},
+        checks.add({subject(missing) + " missing", "coursegate-ctl migrate", "unroutedevents", {"upgrade"},
             {"broker"}});
     if (const auto leftover = leftover_queues(broker); !leftover.empty())
-        x.add({fmt::format(
-                   "{} queues of disabled modules remain, such as {}", leftover.size(), leftover.back()),
+        checks.add({fmt::format(
+                        "{} queues of disabled modules remain, such as {}", leftover.size(), leftover.back()),
             "coursegate-ctl migrate", "modulesdiffer", {"database", "settings"}});
-    check_logins(x, "AMQP_URL_", {"", "coursegate-ctl setup", "settingsmissing", {"upgrade"}},
+    check_logins(checks, "AMQP_URL_", {"", "coursegate-ctl setup", "settingsmissing", {"upgrade"}},
         [&](const std::string& daemon, const std::string& name) {
-            return broker_login_error(x.all, name, daemon);
+            return broker_login_error(checks.all, name, daemon);
         });
     std::uint64_t dead = 0;
     for (const auto& q : topology.queues)
         dead += inspector.queue_depth(broker.prefix + "." + q.name + ".dead").value_or(0);
     if (dead > 0)
-        x.add({fmt::format("{} dead letters", dead),
+        checks.add({fmt::format("{} dead letters", dead),
             "coursegate-ctl dead-letters list, then redrive or drop them", "deadletters"});
     const auto unrouted = broker.prefix + ".unrouted";
     if (const auto n = inspector.queue_depth(unrouted).value_or(0);
         n > 0 &&
         !count_undelivered_events(inspector.peek(unrouted, static_cast<std::size_t>(n)), topology).empty())
-        x.add({"events have not reached their queues", "systemctl restart coursegate@keep-queues",
+        checks.add({"events have not reached their queues", "systemctl restart coursegate@keep-queues",
             "unroutedevents", {"broker"}});
-    check_broker_exposure(x);
-    x.add_limits(check_broker_limits(x.all, connection_probe::unless_daemons_run));
+    check_broker_exposure(checks);
+    checks.add_limits(check_broker_limits(checks.all, connection_probe::unless_daemons_run));
 }
 
 // The label and value of each sample of a metric that has one label: {"boomstream.com", "2"}.
@@ -376,9 +379,9 @@ std::vector<instance_state> ask_instances(const setting_values& all)
             state.metrics = admin.get_text("/metrics");
             admin.get_text("/ready");
         }
-        catch (const call_failed& e) {
-            state.is_responding = e.status != 0;
-            state.not_ready_reason = e.what();
+        catch (const call_failed& error) {
+            state.is_responding = error.status != 0;
+            state.not_ready_reason = error.what();
         }
     }
     return out;
@@ -395,14 +398,15 @@ std::vector<std::string> names_where(
 }
 
 // RabbitMQ tells only the connections that publish, and the daemons publish a probe every twenty seconds.
-void check_broker_alarm(diagnostics& x, const std::vector<instance_state>& instances)
+void check_broker_alarm(diagnostics& checks, const std::vector<instance_state>& instances)
 {
     for (const auto& instance : instances)
         for (const auto& [role, is_blocked] :
             metric_samples(instance.metrics, "coursegate_amqp_blocked", "role"))
             if (is_blocked == "1")
-                return x.add({"RabbitMQ is blocking messages, because it is short of memory or disk space",
-                    "rabbitmq-diagnostics alarms", "brokerblocked", {"disk"}, {"broker"}});
+                return checks.add(
+                    {"RabbitMQ is blocking messages, because it is short of memory or disk space",
+                        "rabbitmq-diagnostics alarms", "brokerblocked", {"disk"}, {"broker"}});
 }
 
 // The daemons of these instances, except those that have another instance which is ready.
@@ -419,49 +423,53 @@ components stopped_daemons(
 }
 
 // All containers of a daemon share one host name, so only the broker sees each of them.
-void check_instance_counts(diagnostics& x, const amqp::settings& broker)
+void check_instance_counts(diagnostics& checks, const amqp::settings& broker)
 {
-    if (deployment_form_of(x.all) == deployment_form::package)
+    if (deployment_form_of(checks.all) == deployment_form::package)
         return;
     for (const auto& daemon : scalable_daemons) {
-        if (x.waits_for({"database", "broker", "settings", daemon}))
+        if (checks.waits_for({"database", "broker", "settings", daemon}))
             continue;
         amqp::topology first;
         first.queues.push_back(slices::find(daemon).queues.front());
-        const int working = amqp::consumer_count(broker, first), configured = instance_count(x.all, daemon);
+        const int working = amqp::consumer_count(broker, first),
+                  configured = instance_count(checks.all, daemon);
         if (working < configured)
-            x.add({fmt::format("{} of {} instances of {} are working", working, configured, daemon),
+            checks.add({fmt::format("{} of {} instances of {} are working", working, configured, daemon),
                 restart_command({daemon}), "daemondown"});
     }
 }
 
-void check_daemons(diagnostics& x, const std::vector<instance_state>& instances)
+void check_daemons(diagnostics& checks, const std::vector<instance_state>& instances)
 {
     if (instances.empty())
-        return x.skip("the settings name no admin port");
+        return checks.skip("the settings name no admin port");
     auto silent = names_where(instances, [](const auto& one) { return !one.is_responding; });
     // keep-queues has no port to ask.
     if (has_systemd_units() && run_program({"systemctl", "is-active", "coursegate@keep-queues"}).code != 0)
         silent.emplace_back("keep-queues");
     const auto stopped = stopped_daemons(instances, silent);
     components needs{"settings"};
-    if (deployment_form_of(x.all) == deployment_form::kubernetes) // a pod that waits to start has no address
+    if (deployment_form_of(checks.all) ==
+        deployment_form::kubernetes) // a pod that waits to start has no address
         needs.insert({"database", "broker"});
     if (!silent.empty())
-        x.add({subject(silent) + " not responding", restart_command(silent), "daemondown", needs, stopped});
+        checks.add(
+            {subject(silent) + " not responding", restart_command(silent), "daemondown", needs, stopped});
 
     const auto outdated = names_where(instances, [](const auto& one) {
         const auto version = version_from_metrics(one.metrics);
         return !version.empty() && version != COURSEGATE_VERSION;
     });
     if (!outdated.empty())
-        x.add({subject(outdated) + " running a different version", restart_command(outdated),
+        checks.add({subject(outdated) + " running a different version", restart_command(outdated),
             "versionsdiffer", {"upgrade"}});
     else if (const auto stale =
                  names_where(instances, [](const auto& one) { return has_module_mismatch(one.metrics); });
         !stale.empty())
-        x.add({short_list(stale) + (stale.size() == 1 ? " was" : " were") + " started with different modules",
-            restart_command(stale), "modulesdiffer"});
+        checks.add(
+            {short_list(stale) + (stale.size() == 1 ? " was" : " were") + " started with different modules",
+                restart_command(stale), "modulesdiffer"});
 
     std::map<std::string, std::vector<std::string>> callers; // by host
     std::set<std::string> lossy_queues;
@@ -474,72 +482,73 @@ void check_daemons(diagnostics& x, const std::vector<instance_state>& instances)
     for (auto& [host, names] : callers) {
         names.erase(std::unique(names.begin(), names.end()), names.end());
         const auto hindered = stopped_daemons({}, names);
-        x.add({host + " is not responding to " + short_list(names), "curl -sSI https://" + host,
+        checks.add({host + " is not responding to " + short_list(names), "curl -sSI https://" + host,
             "providercircuitopen", hindered.contains("telegram-bot") ? hindered : components{}, hindered});
     }
     if (!lossy_queues.empty())
-        x.add({"events for " + short_list({lossy_queues.begin(), lossy_queues.end()}) + " were lost",
+        checks.add({"events for " + short_list({lossy_queues.begin(), lossy_queues.end()}) + " were lost",
             "systemctl restart coursegate@keep-queues", "eventslost"});
 
     for (const auto& instance : instances) {
         const auto daemon = daemon_of_instance(instance.name);
         if (instance.is_responding && !instance.not_ready_reason.empty())
-            x.add({instance.name + " is not ready: " + instance.not_ready_reason,
+            checks.add({instance.name + " is not ready: " + instance.not_ready_reason,
                 "journalctl -u coursegate@" + instance.name + " -n 30", "daemonnotready",
                 {"database", "broker", "settings", daemon}, stopped_daemons(instances, {instance.name})});
     }
-    x.waits_for({"database", "broker"}); // a daemon may not have noticed yet
+    checks.waits_for({"database", "broker"}); // a daemon may not have noticed yet
 }
 
 // The daemons notice a keep-queues that hangs, or that runs in another container.
-void check_queue_keeper(diagnostics& x)
+void check_queue_keeper(diagnostics& checks)
 {
-    if (is_queue_keeper_silent(*x.owner))
-        x.add({"keep-queues is not responding", restart_command({"keep-queues"}), "daemondown",
+    if (is_queue_keeper_silent(*checks.owner))
+        checks.add({"keep-queues is not responding", restart_command({"keep-queues"}), "daemondown",
             {"broker", "keep-queues"}});
 }
 
-void add_problem(diagnostics& x, const faults::fault& problem)
+void add_problem(diagnostics& checks, const faults::fault& problem)
 {
     const auto& kind = *problem.kind;
-    auto fix = kind.command.empty() ? x.all["APP_URL"] + problem.help_page_path() : kind.command;
-    x.add({format_problem(problem), fix, kind.runbook, causes_of_problem(kind.runbook)});
+    auto fix = kind.command.empty() ? checks.all["APP_URL"] + problem.help_page_path() : kind.command;
+    checks.add({format_problem(problem), fix, kind.runbook, causes_of_problem(kind.runbook)});
 }
 
-void check_backups(diagnostics& x, const std::vector<faults::fault>& problems)
+void check_backups(diagnostics& checks, const std::vector<faults::fault>& problems)
 {
     const std::string setup = "coursegate-ctl backup setup /mnt/backups";
     const std::string where = "; mount a folder of another machine, or use a bucket as in backups.md";
-    const bool is_ours = has_own_database(x.all);
+    const bool is_ours = has_own_database(checks.all);
     // A failing archive also fails the backup, and that fails its test restore.
     for (const auto* name : {"backup_archive", "backup", "backup_proof"})
         for (const auto& problem : problems)
             if (problem.kind->name == name) {
                 const auto& kind = *problem.kind;
-                return x.add({format_problem(problem),
+                return checks.add({format_problem(problem),
                     is_ours
                         ? kind.command // Otherwise a dump has brought the records of another server along.
                         : "use the backups of your database provider, and run this SQL: delete from accounts.backups",
                     kind.runbook, {"disk"}});
             }
     if (!is_ours)
-        x.skip("enable the backups of your database provider");
-    else if (!has_backups(*x.owner))
-        x.is_local_trial() ? x.skip("a local trial needs no backups")
-                           : x.add({"no backup exists" + where, setup, "backupmissing"});
+        checks.skip("enable the backups of your database provider");
+    else if (!has_backups(*checks.owner))
+        checks.is_local_trial() ? checks.skip("a local trial needs no backups")
+                                : checks.add({"no backup exists" + where, setup, "backupmissing"});
     else if (has_systemd_units() &&
              run_program({"systemctl", "is-active", "coursegate-backup.timer"}).code != 0)
-        x.add({"the nightly backup is switched off", "systemctl enable --now coursegate-backup.timer",
+        checks.add({"the nightly backup is switched off", "systemctl enable --now coursegate-backup.timer",
             "backupold"});
-    else if (are_backups_on_database_disk(*x.owner))
-        x.add({.what = "the backups are on the database's own disk, and would be lost with it" + where,
+    else if (are_backups_on_database_disk(*checks.owner))
+        checks.add({.what = "the backups are on the database's own disk, and would be lost with it" + where,
             .fix = setup,
             .page = "backupmissing",
             .is_warning = true});
 }
 
 // A course whose students may lack videos is not in order, even if only its author can help.
-void add_author_findings(diagnostics& x, const system_state& state, const faults::course_readiness& course)
+void add_author_findings(
+    diagnostics& checks, const system_state& state, const faults::course_readiness& course)
 {
     for (const auto& problem : state.author_faults) {
         const bool concerns_students = problem.people > 0 || problem.is_critical();
@@ -547,8 +556,8 @@ void add_author_findings(diagnostics& x, const system_state& state, const faults
         if (problem.course_id != course.course_id || !concerns_students || !may_lack_videos ||
             faults::is_visible_to(*problem.kind, "operator"))
             continue;
-        x.add({format_problem(problem), x.all["APP_URL"] + problem.help_page_path(), "grantsdelayed",
-            {"boomstream-grant"}});
+        checks.add({format_problem(problem), checks.all["APP_URL"] + problem.help_page_path(),
+            "grantsdelayed", {"boomstream-grant"}});
     }
 }
 
@@ -559,63 +568,64 @@ bool is_reported_by_another_part(const faults::fault& problem)
 }
 
 // Returns the current problems of the operator.
-std::vector<faults::fault> check_work(diagnostics& x)
+std::vector<faults::fault> check_work(diagnostics& checks)
 {
-    const auto state = read_system_state(*x.owner);
+    const auto state = read_system_state(*checks.owner);
     if (state.courses.empty())
-        x.skip("no course is connected");
+        checks.skip("no course is connected");
     for (const auto& course : state.readiness) {
-        x.note(fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
-        add_author_findings(x, state, course);
+        checks.note(fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
+        add_author_findings(checks, state, course);
     }
     std::vector<std::string> delayed;
     components senders;
     for (const auto& outbox : state.outboxes)
         for (const auto& slice : slices::enabled_slices())
             if (slice.schemas.front() == outbox.schema && outbox.oldest_seconds > 60 &&
-                !x.waits_for({"broker", slice.service}))
+                !checks.waits_for({"broker", slice.service}))
             {
                 delayed.push_back(outbox.schema);
                 senders.insert(slice.service);
             }
     if (!delayed.empty())
-        x.add({"events from " + short_list(delayed) + " have waited over a minute for the broker",
+        checks.add({"events from " + short_list(delayed) + " have waited over a minute for the broker",
             "systemctl status rabbitmq-server", "outboxdelayed", {}, senders});
     for (const auto& problem : state.faults)
         if (!is_reported_by_another_part(problem))
-            add_problem(x, problem);
-    x.waits_for({"broker", "stepik-sync", "boomstream-grant"});
+            add_problem(checks, problem);
+    checks.waits_for({"broker", "stepik-sync", "boomstream-grant"});
     return state.faults;
 }
 
-void check_probes(diagnostics& x)
+void check_probes(diagnostics& checks)
 {
-    const auto results = read_probe_results(*x.owner);
+    const auto results = read_probe_results(*checks.owner);
     if (results.empty())
-        x.skip("no course is connected");
-    for (const auto& p : results) {
-        if (!p.finished_at)
-            x.skip("test your accounts with coursegate-ctl probe");
-        x.probes.push_back(fmt::format("course {}: {}", p.course_id,
-            p.finished_at ? format_probe_summary(p.summary) + ", at " + base::to_iso8601(*p.finished_at)
-                          : "never run"));
-        for (const auto& a : p.summary.blockers())
-            x.add({fmt::format("course {}: {} fails ({})", p.course_id, a.id, a.claim), std::string(a.advice),
-                "probefails"});
+        checks.skip("no course is connected");
+    for (const auto& probe_run : results) {
+        if (!probe_run.finished_at)
+            checks.skip("test your accounts with coursegate-ctl probe");
+        checks.probes.push_back(fmt::format("course {}: {}", probe_run.course_id,
+            probe_run.finished_at
+                ? format_probe_summary(probe_run.summary) + ", at " + base::to_iso8601(*probe_run.finished_at)
+                : "never run"));
+        for (const auto& a : probe_run.summary.blockers())
+            checks.add({fmt::format("course {}: {} fails ({})", probe_run.course_id, a.id, a.claim),
+                std::string(a.advice), "probefails"});
     }
 }
 
-void check_site(diagnostics& x)
+void check_site(diagnostics& checks)
 {
-    const auto site = x.all["APP_URL"];
+    const auto site = checks.all["APP_URL"];
     if (site.empty())
-        return x.skip("APP_URL is not set");
+        return checks.skip("APP_URL is not set");
     json_api{site, {}, {}, request_timeout}.get("/healthz");
-    x.waits_for({"database"}); // /healthz responds without it, and the pages do not
+    checks.waits_for({"database"}); // /healthz responds without it, and the pages do not
     constexpr std::string_view secure = "https://";
     if (!site.starts_with(secure)) {
-        if (!x.is_local_trial())
-            x.add(
+        if (!checks.is_local_trial())
+            checks.add(
                 {.what = is_loopback(site) ? "only this machine can open " + site : "sign-in requires HTTPS",
                     .fix = "coursegate-ctl setup --site https://…",
                     .page = "sitedown",
@@ -623,7 +633,7 @@ void check_site(diagnostics& x)
         return;
     }
     if (!has_program("openssl"))
-        return x.note("the certificate's expiry is not checked without openssl");
+        return checks.note("the certificate's expiry is not checked without openssl");
     const auto name = site.substr(secure.size(), site.find_first_of(":/", secure.size()) - secure.size());
     const auto port =
         site.find(':', secure.size()) == site.npos ? ":443" : site.substr(site.find(':', secure.size()));
@@ -631,116 +641,121 @@ void check_site(diagnostics& x)
         {"openssl", "s_client", "-connect", name + port, "-servername", name}, {}, std::chrono::seconds(15));
     const auto two_weeks = run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, seen.output);
     if (two_weeks.output.find("will expire") != std::string::npos)
-        x.add({"TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
+        checks.add({"TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
             "tlscertificateexpiring"});
 }
 
 // It comes before the daemons, because telegram-bot is not ready with a wrong token.
-void check_bot_token(diagnostics& x)
+void check_bot_token(diagnostics& checks)
 {
-    const auto token = x.all["TELEGRAM_BOT_TOKEN"];
+    const auto token = checks.all["TELEGRAM_BOT_TOKEN"];
     if (token.empty())
-        return x.skip("TELEGRAM_BOT_TOKEN is not set");
-    auto telegram = json_api::telegram(x.all["TELEGRAM_API_URL"]);
+        return checks.skip("TELEGRAM_BOT_TOKEN is not set");
+    auto telegram = json_api::telegram(checks.all["TELEGRAM_API_URL"]);
     const components bot{"telegram-bot"};
     try { // do not print the exception: its message contains the token
-        x.webhook = telegram.get("/bot" + token + "/getWebhookInfo")["result"].value("url", "");
+        checks.webhook = telegram.get("/bot" + token + "/getWebhookInfo")["result"].value("url", "");
     }
-    catch (const call_failed& e) {
-        if (e.status == 0)
-            x.add({"Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL",
+    catch (const call_failed& error) {
+        if (error.status == 0)
+            checks.add({"Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL",
                 "curl -sSI https://api.telegram.org", "botlagging", {}, bot});
-        else if (e.status == 401 || e.status == 404)
-            x.add({"Telegram rejected TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botlagging", {}, bot});
+        else if (error.status == 401 || error.status == 404)
+            checks.add(
+                {"Telegram rejected TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botlagging", {}, bot});
         else
-            x.add({fmt::format("Telegram returned status {}", e.status),
+            checks.add({fmt::format("Telegram returned status {}", error.status),
                 "journalctl -u coursegate@telegram-bot -n 30", "botlagging", {}, bot});
     }
 }
 
-void check_bot(diagnostics& x)
+void check_bot(diagnostics& checks)
 {
-    if (x.waits_for({"telegram-bot", "broker", "settings"}))
+    if (checks.waits_for({"telegram-bot", "broker", "settings"}))
         return;
-    const auto username = registered_bot_username(*x.owner, x.all["TELEGRAM_BOT_TOKEN"]);
+    const auto username = registered_bot_username(*checks.owner, checks.all["TELEGRAM_BOT_TOKEN"]);
     if (username.empty()) // web-gateway needs the token, too
-        return x.add({"the daemons were not started with this token", "systemctl restart coursegate.target",
-            "botlagging"});
-    x.note("@" + username);
-    if (x.webhook != x.all["TELEGRAM_BOT_WEBHOOK_URL"])
-        x.add({x.webhook->empty() ? "webhook is not registered with Telegram"
-                                  : "another program has registered a webhook for this bot: " + *x.webhook,
+        return checks.add({"the daemons were not started with this token",
+            "systemctl restart coursegate.target", "botlagging"});
+    checks.note("@" + username);
+    if (checks.webhook != checks.all["TELEGRAM_BOT_WEBHOOK_URL"])
+        checks.add({checks.webhook->empty()
+                        ? "webhook is not registered with Telegram"
+                        : "another program has registered a webhook for this bot: " + *checks.webhook,
             "systemctl restart coursegate@telegram-bot", "botlagging"});
 }
 
-void check_machine(diagnostics& x)
+void check_machine(diagnostics& checks)
 {
-    if (const auto form = deployment_form_of(x.all);
+    if (const auto form = deployment_form_of(checks.all);
         form == deployment_form::one_container || form == deployment_form::kubernetes)
-        return x.skip("this container stores nothing; watch the disks of your servers");
+        return checks.skip("this container stores nothing; watch the disks of your servers");
     constexpr std::uintmax_t nearly_nothing = 100 << 20; // RabbitMQ stops at 50 MB
     for (const auto& [folder, disk] : faults::find_low_disks())
-        x.add({fmt::format("{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
-            "free up space; du -xh --max-depth=3 / | sort -h | tail -n 20 shows what takes it",
-            "diskfillingup", {}, disk.available < nearly_nothing ? components{"disk"} : components{}});
+        checks.add(
+            {fmt::format("{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
+                "free up space; du -xh --max-depth=3 / | sort -h | tail -n 20 shows what takes it",
+                "diskfillingup", {}, disk.available < nearly_nothing ? components{"disk"} : components{}});
     if (has_systemd() && has_program("timedatectl") &&
         run_program({"timedatectl", "show", "-p", "NTPSynchronized", "--value"}).output.starts_with("no"))
-        x.add({"system clock is not synchronized", "timedatectl set-ntp true", "clockskew"});
+        checks.add({"system clock is not synchronized", "timedatectl set-ntp true", "clockskew"});
 }
 
 // Each cause is checked before what it can break.
-void check_all(diagnostics& x, const db::settings& owner, const amqp::settings& broker)
+void check_all(diagnostics& checks, const db::settings& owner, const amqp::settings& broker)
 {
     const finding bad_settings{"", "coursegate-ctl setup", "settingsmissing", {}, {"settings"}};
     const finding broker_down{"", "systemctl restart rabbitmq-server", "outboxdelayed", {"disk"}, {"broker"}};
     const finding daemons_down{"", "systemctl restart coursegate.target", "daemondown"};
-    x.run_checks("machine", {"", "df -h", "diskfillingup"}, check_machine);
-    x.run_checks("settings", bad_settings, check_settings);
-    x.run_checks("database", {"", "systemctl restart postgresql", "databasedown", {"disk"}, {"database"}},
-        [&](auto&) { check_database(x, owner); });
-    x.run_checks("settings", bad_settings, check_applied_settings);
+    checks.run_checks("machine", {"", "df -h", "diskfillingup"}, check_machine);
+    checks.run_checks("settings", bad_settings, check_settings);
+    checks.run_checks("database",
+        {"", "systemctl restart postgresql", "databasedown", {"disk"}, {"database"}},
+        [&](auto&) { check_database(checks, owner); });
+    checks.run_checks("settings", bad_settings, check_applied_settings);
     std::vector<instance_state> instances;
-    x.run_checks("broker", broker_down, [&](auto&) { check_broker(x, broker); });
-    x.run_checks("daemons", daemons_down, [&](auto&) { instances = ask_instances(x.all); });
-    x.run_checks("broker", broker_down, [&](auto&) { check_broker_alarm(x, instances); });
-    x.run_checks("bot", {"", "journalctl -u coursegate@telegram-bot -n 30", "botlagging"}, check_bot_token);
-    x.run_checks("daemons", daemons_down, [&](auto&) {
-        check_daemons(x, instances);
-        check_instance_counts(x, broker);
+    checks.run_checks("broker", broker_down, [&](auto&) { check_broker(checks, broker); });
+    checks.run_checks("daemons", daemons_down, [&](auto&) { instances = ask_instances(checks.all); });
+    checks.run_checks("broker", broker_down, [&](auto&) { check_broker_alarm(checks, instances); });
+    checks.run_checks(
+        "bot", {"", "journalctl -u coursegate@telegram-bot -n 30", "botlagging"}, check_bot_token);
+    checks.run_checks("daemons", daemons_down, [&](auto&) {
+        check_daemons(checks, instances);
+        check_instance_counts(checks, broker);
     });
-    x.run_database_checks("daemons", check_queue_keeper);
-    if (x.webhook)
-        x.run_database_checks("bot", check_bot);
-    x.run_checks("site", {"", "journalctl -u caddy -n 50", "sitedown", {"web-gateway"}}, check_site);
+    checks.run_database_checks("daemons", check_queue_keeper);
+    if (checks.webhook)
+        checks.run_database_checks("bot", check_bot);
+    checks.run_checks("site", {"", "journalctl -u caddy -n 50", "sitedown", {"web-gateway"}}, check_site);
     std::optional<std::vector<faults::fault>> problems;
-    x.run_database_checks("work", [&](auto&) { problems = check_work(x); });
-    x.run_database_checks("probe", check_probes);
-    x.run_database_checks("backup", [&](auto&) {
-        problems ? check_backups(x, *problems) : x.skip("the current problems could not be read");
+    checks.run_database_checks("work", [&](auto&) { problems = check_work(checks); });
+    checks.run_database_checks("probe", check_probes);
+    checks.run_database_checks("backup", [&](auto&) {
+        problems ? check_backups(checks, *problems) : checks.skip("the current problems could not be read");
     });
 }
 
-void print_report(const diagnostics& x)
+void print_report(const diagnostics& checks)
 {
-    for (const auto& part : x.parts()) {
+    for (const auto& part : checks.parts()) {
         for (const auto& found : part.findings)
             fmt::print("{:<8}{}: {}. Fix: {} ({}#{})\n", found.is_warning ? "WARNING" : "NOT OK", part.name,
-                found.what, advice_for_deployment(x.all, found.fix), runbook_path(), found.page);
+                found.what, advice_for_deployment(checks.all, found.fix), runbook_path(), found.page);
         if (part.result() == verdict::skipped)
             fmt::print("skipped {}: {}\n", part.name, part.skip_reason);
         else if (part.result() == verdict::ok)
             fmt::print("ok      {}\n", part.name);
-        for (const auto& line : part.name == "probe" ? x.probes : part.notes)
+        for (const auto& line : part.name == "probe" ? checks.probes : part.notes)
             fmt::print("        {}\n", line);
     }
 }
 
-nlohmann::json report_json(const diagnostics& x)
+nlohmann::json report_json(const diagnostics& checks)
 {
     using nlohmann::json;
-    json out{{"ok", x.is_ok()}, {"probes", x.probes}, {"notes", json::object()}, {"skipped", json::object()},
-        {"findings", json::array()}, {"warnings", json::array()}};
-    for (const auto& part : x.parts()) {
+    json out{{"ok", checks.is_ok()}, {"probes", checks.probes}, {"notes", json::object()},
+        {"skipped", json::object()}, {"findings", json::array()}, {"warnings", json::array()}};
+    for (const auto& part : checks.parts()) {
         out["parts"].push_back(part.name);
         if (!part.notes.empty())
             out["notes"][part.name] = part.notes;
@@ -748,7 +763,7 @@ nlohmann::json report_json(const diagnostics& x)
             out["skipped"][part.name] = part.skip_reason;
         for (const auto& found : part.findings)
             out[found.is_warning ? "warnings" : "findings"].push_back({{"part", part.name},
-                {"message", found.what}, {"fix", advice_for_deployment(x.all, found.fix)},
+                {"message", found.what}, {"fix", advice_for_deployment(checks.all, found.fix)},
                 {"runbook", runbook_path() + "#" + found.page}});
     }
     return out;
@@ -769,13 +784,13 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();
 
-    diagnostics x;
-    check_all(x, owner, broker);
+    diagnostics checks;
+    check_all(checks, owner, broker);
     if (args.has("--json"))
-        fmt::print("{}\n", report_json(x).dump(2));
+        fmt::print("{}\n", report_json(checks).dump(2));
     else
-        print_report(x);
-    return x.is_ok() ? 0 : 3; // the same code as `status`
+        print_report(checks);
+    return checks.is_ok() ? 0 : 3; // the same code as `status`
 }
 
 } // namespace coursegate::ctl

@@ -45,8 +45,8 @@ int run_dump(runtime::environment& env, const std::vector<std::string>& argv)
     std::int64_t rows = 0;
     {
         progress line;
-        rows =
-            write_dump(session, std::cout, [&](std::int64_t n) { line.show(format_entry_count(n), 0, 0); });
+        rows = write_dump(
+            session, std::cout, [&](std::int64_t count) { line.show(format_entry_count(count), 0, 0); });
     }
     fmt::print(stderr, "{}\n", format_entry_count(rows));
     return 0;
@@ -79,7 +79,7 @@ int run_load(runtime::environment& env, const std::vector<std::string>& argv)
     std::int64_t rows = 0;
     {
         progress line;
-        order.on_progress = [&](std::int64_t n) { line.show(format_entry_count(n), 0, 0); };
+        order.on_progress = [&](std::int64_t count) { line.show(format_entry_count(count), 0, 0); };
         db::session session{owner};
         rows = load_dump(session, base::keyring{key}, order);
     }

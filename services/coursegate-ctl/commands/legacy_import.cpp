@@ -63,18 +63,18 @@ nlohmann::json import_request(std::span<const legacy_user> people, const user_im
 {
     std::string table = "email,first_name,last_name,stepik_user_id,phone,boom_code\n";
     auto rows = nlohmann::json::array();
-    for (const auto& p : people) {
-        table += fmt::format("{},{},{},{},{},{}\n", quote_csv_cell(p.email), quote_csv_cell(p.first_name),
-            quote_csv_cell(p.last_name), quote_csv_cell(p.stepik_user_id), quote_csv_cell(p.phone),
-            quote_csv_cell(p.code));
+    for (const auto& person : people) {
+        table += fmt::format("{},{},{},{},{},{}\n", quote_csv_cell(person.email),
+            quote_csv_cell(person.first_name), quote_csv_cell(person.last_name),
+            quote_csv_cell(person.stepik_user_id), quote_csv_cell(person.phone), quote_csv_cell(person.code));
         nlohmann::json row{
-            {"line", first_user_line + rows.size()}, {"has_ended", !p.access.why_ended.empty()}};
-        if (!p.access.last_day.empty())
-            row["last_day"] = p.access.last_day;
-        if (options.trusts_ids && !p.telegram_id.empty())
-            row["telegram_id"] = std::stoll(p.telegram_id);
-        if (options.trusts_ids && !p.google_sub.empty())
-            row["google_sub"] = p.google_sub;
+            {"line", first_user_line + rows.size()}, {"has_ended", !person.access.why_ended.empty()}};
+        if (!person.access.last_day.empty())
+            row["last_day"] = person.access.last_day;
+        if (options.trusts_ids && !person.telegram_id.empty())
+            row["telegram_id"] = std::stoll(person.telegram_id);
+        if (options.trusts_ids && !person.google_sub.empty())
+            row["google_sub"] = person.google_sub;
         rows.push_back(std::move(row));
     }
     nlohmann::json out{{"table", table}, {"file_name", "legacy system"}, {"legacy", {{"rows", rows}}}};
@@ -84,19 +84,19 @@ nlohmann::json import_request(std::span<const legacy_user> people, const user_im
 }
 
 // What the operator should know about a row of the preview; empty for an ordinary one.
-std::string row_remark(const nlohmann::json& row, const legacy_user& p)
+std::string row_remark(const nlohmann::json& row, const legacy_user& person)
 {
     if (row["outcome"] == "refused")
         return row["message"].get<std::string>() +
-               (p.access.is_limited() ? " The end of access is NOT imported." : "");
+               (person.access.is_limited() ? " The end of access is NOT imported." : "");
     const auto effect = row.value("access_effect", "");
     if (effect == "overridden")
         return "keeps what staff have decided here, which differs from the dump";
-    if (!p.access.why_ended.empty())
-        return (effect == "loses" ? "loses access: " : "stays without access: ") + p.access.why_ended;
-    if (!p.access.last_day.empty())
-        return "has access until " + p.access.last_day;
-    if (effect == "gains" && p.code.empty())
+    if (!person.access.why_ended.empty())
+        return (effect == "loses" ? "loses access: " : "stays without access: ") + person.access.why_ended;
+    if (!person.access.last_day.empty())
+        return "has access until " + person.access.last_day;
+    if (effect == "gains" && person.code.empty())
         return "gains access, but had no code in the legacy system";
     const auto& fills = row["updated_fields"];
     return std::find(fills.begin(), fills.end(), "access_until") == fills.end()
@@ -110,15 +110,15 @@ void report_rows(json_api& gateway, const std::string& path, std::span<const leg
 {
     for (std::string cursor;;) {
         const auto page = gateway.get(path + "/rows?limit=500" + cursor);
-        for (const auto& r : page["rows"]) {
-            const auto& p = people[r["line"].get<std::size_t>() - first_user_line];
-            const auto left_out = r["outcome"] == "refused" ? "" : r.value("message", "");
-            for (const auto& remark : {row_remark(r, p), left_out})
+        for (const auto& row : page["rows"]) {
+            const auto& person = people[row["line"].get<std::size_t>() - first_user_line];
+            const auto left_out = row["outcome"] == "refused" ? "" : row.value("message", "");
+            for (const auto& remark : {row_remark(row, person), left_out})
                 if (!remark.empty())
-                    fmt::print("  {} ({}): {}\n", p.row, r["email"].get<std::string>(), remark);
-            ++counts[r["outcome"].get<std::string>()];
-            ++counts[r.value("access_effect", "")];
-            for (const auto& provider : r.value("identities", std::vector<std::string>()))
+                    fmt::print("  {} ({}): {}\n", person.row, row["email"].get<std::string>(), remark);
+            ++counts[row["outcome"].get<std::string>()];
+            ++counts[row.value("access_effect", "")];
+            for (const auto& provider : row.value("identities", std::vector<std::string>()))
                 ++counts[provider];
         }
         if (page["next_cursor"].is_null())
@@ -129,11 +129,11 @@ void report_rows(json_api& gateway, const std::string& path, std::span<const leg
 
 void print_unenforced_limits(std::span<const legacy_user> people)
 {
-    for (const auto& p : people)
-        if (p.access.is_limited() && p.stepik_user_id.empty())
+    for (const auto& person : people)
+        if (person.access.is_limited() && person.stepik_user_id.empty())
             fmt::print(
                 "warning: {} ({}) has no Stepik ID, so the end of access does not apply to an account with another email\n",
-                p.row, p.email);
+                person.row, person.email);
     if (std::ranges::any_of(people, [](const auto& p) { return p.access.is_limited(); }))
         fmt::print("warning: buyers that the legacy system created at Boomstream keep their own end dates\n");
 }
@@ -194,9 +194,9 @@ void import_videos(
     for (const auto& r : plan["rows"])
         if (r["outcome"] == "changed")
             with_other_video.insert(rows[r["row"].get<std::size_t>()]["lesson_id"]);
-    for (const auto& r : plan["rows"]) {
-        const auto& row = rows[r["row"].get<std::size_t>()];
-        const auto outcome = r["outcome"].get<std::string>();
+    for (const auto& planned : plan["rows"]) {
+        const auto& row = rows[planned["row"].get<std::size_t>()];
+        const auto outcome = planned["outcome"].get<std::string>();
         const bool has_another = with_other_video.contains(row["lesson_id"]);
         if (outcome == "added" && !has_another)
             added.push_back(row);
@@ -204,7 +204,7 @@ void import_videos(
             fmt::print("  {}, part {} of lesson {}: {}\n", row["boom_media"].get<std::string>(),
                 row["part"].get<int>(), row["lesson_id"].get<std::int64_t>(),
                 has_another ? "the lesson already has a different video, which is kept"
-                            : r["message"].get<std::string>());
+                            : planned["message"].get<std::string>());
     }
     fmt::print("videos: {} new, {} unchanged, {} skipped\n", added.size(), plan["unchanged"].get<int>(),
         rows.size() - added.size() - plan["unchanged"].get<std::size_t>());

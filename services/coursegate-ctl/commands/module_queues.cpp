@@ -27,8 +27,8 @@ amqp::topology disabled_topology()
 
 bool is_work_event(const std::string& routing_key)
 {
-    return std::ranges::any_of(
-        slices::all(), [&](const slices::slice& s) { return std::ranges::count(s.works, routing_key) > 0; });
+    return std::ranges::any_of(slices::all(),
+        [&](const slices::slice& slice) { return std::ranges::count(slice.works, routing_key) > 0; });
 }
 
 } // namespace

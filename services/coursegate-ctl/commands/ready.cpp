@@ -45,8 +45,8 @@ int run_ready(runtime::environment& env, const std::vector<std::string>& argv)
             daemon.get_text("/ready");
         }
     }
-    catch (const call_failed& e) {
-        fmt::print("{}\n", e.what());
+    catch (const call_failed& error) {
+        fmt::print("{}\n", error.what());
         return 1;
     }
     if (!mark.empty() && !std::ofstream(mark))

@@ -52,9 +52,9 @@ std::string validate_bot_token(setting_values& all)
         fmt::print("Telegram bot verified: @{}\n", bot["result"]["username"].get<std::string>());
         return {};
     }
-    catch (const call_failed& e) {
-        return e.status == 0 ? "Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL"
-                             : "TELEGRAM_BOT_TOKEN: Telegram rejected the token";
+    catch (const call_failed& error) {
+        return error.status == 0 ? "Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL"
+                                 : "TELEGRAM_BOT_TOKEN: Telegram rejected the token";
     }
 }
 

@@ -22,98 +22,98 @@
 namespace coursegate::ctl {
 namespace {
 
-nlohmann::json to_json(const system_state& s)
+nlohmann::json to_json(const system_state& state)
 {
     nlohmann::json out{{"grants", nlohmann::json::array()}, {"outboxes", nlohmann::json::array()},
         {"courses", nlohmann::json::array()}, {"problems", nlohmann::json::array()}};
-    out["writes_paused"] = s.writes_paused;
-    out["broken"] = s.broken;
-    for (const auto& f : s.faults)
+    out["writes_paused"] = state.writes_paused;
+    out["broken"] = state.broken;
+    for (const auto& f : state.faults)
         out["problems"].push_back({{"kind", f.kind->name}, {"what", format_problem(f)}});
-    for (const auto& g : s.grants)
+    for (const auto& g : state.grants)
         out["grants"].push_back({{"course_id", g.course_id}, {"state", g.state}, {"count", g.count}});
-    for (const auto& o : s.outboxes)
+    for (const auto& o : state.outboxes)
         out["outboxes"].push_back(
             {{"schema", o.schema}, {"waiting", o.waiting}, {"oldest_seconds", o.oldest_seconds}});
-    for (const auto& c : s.courses) {
-        nlohmann::json course{{"course_id", c.course_id}, {"stepik_ok", c.stepik_ok},
-            {"problems", c.stepik_problems}, {"pages_done", c.pages_done},
-            {"pages_expected", c.pages_expected}, {"provider_ok", c.provider_ok},
-            {"provider_problem", c.provider_problem}, {"pending_new_grants", c.pending_new_grants},
-            {"pending_backfill_grants", c.pending_backfill_grants}};
-        if (c.last_good_sweep)
-            course["last_good_sweep_at"] = base::to_iso8601(*c.last_good_sweep);
+    for (const auto& health : state.courses) {
+        nlohmann::json course{{"course_id", health.course_id}, {"stepik_ok", health.stepik_ok},
+            {"problems", health.stepik_problems}, {"pages_done", health.pages_done},
+            {"pages_expected", health.pages_expected}, {"provider_ok", health.provider_ok},
+            {"provider_problem", health.provider_problem}, {"pending_new_grants", health.pending_new_grants},
+            {"pending_backfill_grants", health.pending_backfill_grants}};
+        if (health.last_good_sweep)
+            course["last_good_sweep_at"] = base::to_iso8601(*health.last_good_sweep);
         out["courses"].push_back(std::move(course));
     }
     return out;
 }
 
-std::string bound_queue_names(const amqp::topology& t, const std::string& event)
+std::string bound_queue_names(const amqp::topology& topology, const std::string& event)
 {
     std::string out;
-    for (const auto& q : t.queues)
+    for (const auto& q : topology.queues)
         if (std::find(q.bindings.begin(), q.bindings.end(), event) != q.bindings.end())
             out += (out.empty() ? "" : ", ") + q.name;
     return out;
 }
 
-bool is_stopped(const nlohmann::json& s, const std::string& daemon)
+bool is_stopped(const nlohmann::json& status, const std::string& daemon)
 {
-    return std::any_of(s["instances"].begin(), s["instances"].end(),
+    return std::any_of(status["instances"].begin(), status["instances"].end(),
         [&](const auto& i) { return i["daemon"] == daemon && i["connected"] == 0; });
 }
 
-void print_status(const nlohmann::json& s)
+void print_status(const nlohmann::json& status)
 {
-    if (const auto paused = s["writes_paused"].get<std::string>(); !paused.empty())
+    if (const auto paused = status["writes_paused"].get<std::string>(); !paused.empty())
         fmt::print("Boomstream updates are PAUSED {}\n", paused);
-    for (const auto& c : s["courses"]) {
-        fmt::print("course {}\n", c["course_id"].get<std::int64_t>());
+    for (const auto& course : status["courses"]) {
+        fmt::print("course {}\n", course["course_id"].get<std::int64_t>());
         fmt::print("  stepik      {}, last full sync {}, page {} of {}\n",
-            c["stepik_ok"].get<bool>() && !is_stopped(s, "stepik-sync") ? "ok" : "NOT OK",
-            c.value("last_good_sweep_at", "never"), c["pages_done"].get<int>(),
-            c["pages_expected"].get<int>());
-        for (const auto& problem : c["stepik_ok"].get<bool>()
-                                       ? c["problems"]
+            course["stepik_ok"].get<bool>() && !is_stopped(status, "stepik-sync") ? "ok" : "NOT OK",
+            course.value("last_good_sweep_at", "never"), course["pages_done"].get<int>(),
+            course["pages_expected"].get<int>());
+        for (const auto& problem : course["stepik_ok"].get<bool>()
+                                       ? course["problems"]
                                        : nlohmann::json::array()) // otherwise they are printed as problems
             fmt::print("              {}\n", problem.get<std::string>());
         fmt::print("  boomstream  {}, waiting: {} fresh, {} backfill\n",
-            is_stopped(s, "boomstream-grant") ? "NOT OK"
-            : c["provider_ok"].get<bool>()    ? "ok"
-                                              : "not verified yet",
-            c["pending_new_grants"].get<int>(), c["pending_backfill_grants"].get<int>());
-        for (const auto& g : s["grants"])
-            if (g["course_id"] == c["course_id"])
-                fmt::print("  grants      {:<10} {}\n", g["state"].get<std::string>(),
-                    g["count"].get<std::int64_t>());
+            is_stopped(status, "boomstream-grant") ? "NOT OK"
+            : course["provider_ok"].get<bool>()    ? "ok"
+                                                   : "not verified yet",
+            course["pending_new_grants"].get<int>(), course["pending_backfill_grants"].get<int>());
+        for (const auto& grants : status["grants"])
+            if (grants["course_id"] == course["course_id"])
+                fmt::print("  grants      {:<10} {}\n", grants["state"].get<std::string>(),
+                    grants["count"].get<std::int64_t>());
     }
-    if (s["courses"].empty())
+    if (status["courses"].empty())
         fmt::print("no course is connected yet\n");
-    for (const auto& o : s["outboxes"])
+    for (const auto& o : status["outboxes"])
         fmt::print("outbox {:<12} {} waiting, oldest {:.0f} s\n", o["schema"].get<std::string>(),
             o["waiting"].get<std::int64_t>(), o["oldest_seconds"].get<double>());
-    for (const auto& i : s["instances"])
+    for (const auto& i : status["instances"])
         fmt::print("instances of {}: {} connected, {} configured here\n", i["daemon"].get<std::string>(),
             i["connected"].get<int>(), i["configured"].get<int>());
-    for (const auto& q : s["queues"])
-        fmt::print("queue {:<26} {:>6} ready {:>6} dead{}\n", q["name"].get<std::string>(),
-            q["ready"].get<std::uint64_t>(), q["dead_letter_count"].get<std::uint64_t>(),
-            q["exists"].get<bool>() ? "" : "   MISSING");
-    if (const auto& old = s["sealed_by_old_keys"]; old.is_number())
+    for (const auto& queue : status["queues"])
+        fmt::print("queue {:<26} {:>6} ready {:>6} dead{}\n", queue["name"].get<std::string>(),
+            queue["ready"].get<std::uint64_t>(), queue["dead_letter_count"].get<std::uint64_t>(),
+            queue["exists"].get<bool>() ? "" : "   MISSING");
+    if (const auto& old = status["sealed_by_old_keys"]; old.is_number())
         fmt::print(
             "secrets encrypted with an old key (not the first in SECRET_KEY): {}\n", old.get<std::int64_t>());
-    if (const auto away = s["broker"].get<std::string>(); !away.empty())
+    if (const auto away = status["broker"].get<std::string>(); !away.empty())
         fmt::print("NOT OK: could not inspect the broker: {}\n", away);
-    for (const auto& f : s["problems"])
+    for (const auto& f : status["problems"])
         fmt::print("NOT OK: {}\n", f["what"].get<std::string>());
-    for (const auto& part : s["broken"])
+    for (const auto& part : status["broken"])
         fmt::print("NOT OK: {}\n", part.get<std::string>());
-    for (const auto& name : s["missing"])
+    for (const auto& name : status["missing"])
         fmt::print("NOT OK: {} is missing from the broker; keep-queues or migrate will restore it\n",
             name.get<std::string>());
-    if (s["broker"] == "")
-        fmt::print("unrouted events: {}\n", s["unrouted"].get<std::uint64_t>());
-    for (const auto& m : s["missed"])
+    if (status["broker"] == "")
+        fmt::print("unrouted events: {}\n", status["unrouted"].get<std::uint64_t>());
+    for (const auto& m : status["missed"])
         fmt::print("    NOT OK: {} × {}, not delivered to {}\n", m["count"].get<int>(),
             m["event"].get<std::string>(), m["queues"].get<std::string>());
 }
@@ -139,12 +139,12 @@ bool add_broker_status(nlohmann::json& state, const amqp::settings& broker)
     amqp::inspector inspector{broker};
     const auto topology = slices::full_topology();
     bool ok = true;
-    for (const auto& q : topology.queues) {
-        const auto name = broker.prefix + "." + q.name;
+    for (const auto& queue : topology.queues) {
+        const auto name = broker.prefix + "." + queue.name;
         const auto ready = inspector.queue_depth(name);
         const auto dead = inspector.queue_depth(name + ".dead").value_or(0);
         ok = ok && ready.has_value() && dead == 0;
-        state["queues"].push_back({{"name", q.name}, {"exists", ready.has_value()},
+        state["queues"].push_back({{"name", queue.name}, {"exists", ready.has_value()},
             {"ready", ready.value_or(0)}, {"dead_letter_count", dead}});
     }
     state["missing"] = amqp::topology_guard(broker, topology).find_missing();

@@ -31,11 +31,11 @@ std::optional<base::time_point> timestamp_field(const nlohmann::json& of, const 
     return parsed.has_value() ? std::optional(*parsed) : std::nullopt;
 }
 
-std::string format_time_of_day(base::time_point t)
+std::string format_time_of_day(base::time_point time)
 {
     const auto ms =
-        std::chrono::duration_cast<std::chrono::milliseconds>(t.time_since_epoch()).count() % 1000;
-    return fmt::format("{:%H:%M:%S}.{:03}", fmt::gmtime(std::chrono::system_clock::to_time_t(t)), ms);
+        std::chrono::duration_cast<std::chrono::milliseconds>(time.time_since_epoch()).count() % 1000;
+    return fmt::format("{:%H:%M:%S}.{:03}", fmt::gmtime(std::chrono::system_clock::to_time_t(time)), ms);
 }
 
 // Whether the entry matches --course and --lesson, as far as they are given.
@@ -83,10 +83,10 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
         out.push_back({base::now(), "boomstream-grant",
             text("provider_reason").empty() ? "waiting for Boomstream"
                                             : text("state") + ": " + text("provider_reason")});
-    for (const auto& e : events) {
-        const auto what = e.value("action", std::string()), why = e.value("reason", std::string());
+    for (const auto& event : events) {
+        const auto what = event.value("action", std::string()), why = event.value("reason", std::string());
         const bool is_notification = what == "notification_sent";
-        if (const auto at = timestamp_field(e, "at"))
+        if (const auto at = timestamp_field(event, "at"))
             out.push_back({*at, is_notification ? "telegram-bot" : "web-gateway",
                 is_notification ? "notified the student"
                 : why.empty()   ? "received " + what
@@ -132,11 +132,11 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
     // One notification may cover several lessons, and names none.
     const auto confirmed = timestamp_field(grant, "confirmed_at");
     events.erase(std::remove_if(events.begin(), events.end(),
-                     [&](const nlohmann::json& e) {
-                         const bool is_notification = e["action"] == "notification_sent" && confirmed &&
-                                                      timestamp_field(e, "at") >= confirmed &&
-                                                      e["course_id"] == subject["course_id"];
-                         return !is_of_it(e) && !is_notification;
+                     [&](const nlohmann::json& event) {
+                         const bool is_notification = event["action"] == "notification_sent" && confirmed &&
+                                                      timestamp_field(event, "at") >= confirmed &&
+                                                      event["course_id"] == subject["course_id"];
+                         return !is_of_it(event) && !is_notification;
                      }),
         events.end());
     if (args.has("--json")) {

@@ -11,8 +11,8 @@
 
 namespace coursegate::ctl {
 
-// The routing keys of those messages that a queue of `t` binds to, with the number of messages for each.
+// The routing keys of those messages that a queue of `topology` binds to, with the number of messages for each.
 std::map<std::string, int> count_undelivered_events(
-    const std::vector<amqp::dead_letter>& unrouted, const amqp::topology& t);
+    const std::vector<amqp::dead_letter>& unrouted, const amqp::topology& topology);
 
 } // namespace coursegate::ctl

@@ -28,13 +28,13 @@ usage parse_usage(std::string_view line)
     usage out;
     std::istringstream all{std::string(line)};
     for (std::string word; all >> word;) {
-        usage_argument w;
-        w.is_required = !strip_bracket(word, '[');
+        usage_argument argument;
+        argument.is_required = !strip_bracket(word, '[');
         const bool is_alone = strip_bracket(word, ']');
-        w.field = to_field_name(word);
+        argument.field = to_field_name(word);
         if (word.starts_with("--")) {
-            w.flag = word;
-            w.is_switch = is_alone;
+            argument.flag = word;
+            argument.is_switch = is_alone;
             if (!is_alone)
                 all >> word; // skip the name of its value
         }
@@ -42,7 +42,7 @@ usage parse_usage(std::string_view line)
             out.name += (out.name.empty() ? "" : " ") + word;
             continue;
         }
-        out.args.push_back(std::move(w));
+        out.args.push_back(std::move(argument));
     }
     return out;
 }

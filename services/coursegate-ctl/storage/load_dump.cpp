@@ -189,11 +189,11 @@ std::int64_t fill_tables(db::transaction& tx, dump_reader& file, const progress_
     // triggers, because they already ran when the rows were first written.
     const auto references = tx.exec(select_references, schemas)[0];
     std::string before = db::get<std::string>(references, "gone"), after, all;
-    for (const auto& t : tables)
-        if (!t.is_sequence) {
-            before += fmt::format("alter table {} disable trigger user;", t.name);
-            after += fmt::format("alter table {} enable trigger user;", t.name);
-            all += (all.empty() ? "" : ", ") + t.name;
+    for (const auto& table : tables)
+        if (!table.is_sequence) {
+            before += fmt::format("alter table {} disable trigger user;", table.name);
+            after += fmt::format("alter table {} enable trigger user;", table.name);
+            all += (all.empty() ? "" : ", ") + table.name;
         }
     tx.exec_script(before + "truncate " + all); // removes the rows that migrations inserted
     batch_inserter rows(tx, tables);

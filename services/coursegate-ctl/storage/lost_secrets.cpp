@@ -61,12 +61,12 @@ std::set<std::string> key_prefixes(const std::string& keys)
     return out;
 }
 
-std::string lost_condition(const slices::encrypted_column& c, const std::set<std::string>& prefixes)
+std::string lost_condition(const slices::encrypted_column& column, const std::set<std::string>& prefixes)
 {
-    auto out = fmt::format("octet_length({}) > 0", c.column);
+    auto out = fmt::format("octet_length({}) > 0", column.column);
     for (const auto& prefix : prefixes)
-        out += fmt::format(
-            " and substr({}, 1, {}) <> decode('{}', 'hex')", c.column, prefix.size(), base::to_hex(prefix));
+        out += fmt::format(" and substr({}, 1, {}) <> decode('{}', 'hex')", column.column, prefix.size(),
+            base::to_hex(prefix));
     return out;
 }
 
@@ -93,17 +93,17 @@ std::vector<discarded_secrets> apply_discard_rules(db::transaction& tx, const st
     const auto prefixes = key_prefixes(keys);
     std::vector<discarded_secrets> out;
     for (const auto& slice : slices::all())
-        for (const auto& c : slice.boxes) {
-            const auto& rule = discard_rule_of(c);
-            const auto lost = lost_condition(c, prefixes);
-            const auto count = count_rows(tx, c.table, lost);
+        for (const auto& column : slice.boxes) {
+            const auto& rule = discard_rule_of(column);
+            const auto lost = lost_condition(column, prefixes);
+            const auto count = count_rows(tx, column.table, lost);
             if (count == 0)
                 continue;
             if (out.empty())
                 require_stopped_daemons(tx);
             tx.exec_script("set local search_path = " + slice.search_path());
-            tx.exec_script(fmt::format(fmt::runtime(rule.sql), fmt::arg("table", c.table),
-                fmt::arg("column", c.column), fmt::arg("lost", lost)));
+            tx.exec_script(fmt::format(fmt::runtime(rule.sql), fmt::arg("table", column.table),
+                fmt::arg("column", column.column), fmt::arg("lost", lost)));
             if (const auto same = std::ranges::find(out, rule.name, &discarded_secrets::name);
                 same != out.end())
                 same->count += count;

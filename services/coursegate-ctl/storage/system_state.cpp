@@ -33,11 +33,11 @@ constexpr db::statement read_outages{"ctl.read_outages",
 
 } // namespace
 
-std::string format_problem(const faults::fault& f)
+std::string format_problem(const faults::fault& fault)
 {
-    auto sentences = f.explanation();
-    sentences.insert(sentences.begin(), f.sentence());
-    return (f.course_id ? std::to_string(*f.course_id) + ": " : "") + in_english(sentences);
+    auto sentences = fault.explanation();
+    sentences.insert(sentences.begin(), fault.sentence());
+    return (fault.course_id ? std::to_string(*fault.course_id) + ": " : "") + in_english(sentences);
 }
 
 system_state read_system_state(db::session& owner)
@@ -62,11 +62,11 @@ system_state read_system_state(db::session& owner)
                 db::get<double>(rows[0], "oldest")});
         }
         for (const auto& row : tx.exec(read_courses)) {
-            auto c = db::read<course_state>(row);
-            c.stepik_problems = db::get<std::vector<std::string>>(row, "problems");
-            c.last_good_sweep = db::get_optional<base::time_point>(row, "last_good_sweep_at");
-            c.provider_problem = db::get<std::string>(row, "problem");
-            out.courses.push_back(std::move(c));
+            auto course = db::read<course_state>(row);
+            course.stepik_problems = db::get<std::vector<std::string>>(row, "problems");
+            course.last_good_sweep = db::get_optional<base::time_point>(row, "last_good_sweep_at");
+            course.provider_problem = db::get<std::string>(row, "problem");
+            out.courses.push_back(std::move(course));
         }
         out.readiness = faults::load_readiness(tx);
         out.faults = faults::read_by_course(tx, {.operators = true});

@@ -55,7 +55,7 @@ struct system_state
 };
 
 // "247644: Boomstream is rejecting requests to unlock videos. …", in English.
-std::string format_problem(const faults::fault& f);
+std::string format_problem(const faults::fault& fault);
 
 // Throws db::unavailable.
 system_state read_system_state(db::session& owner);

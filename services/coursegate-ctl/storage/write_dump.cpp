@@ -51,15 +51,15 @@ std::int64_t write_dump(db::session& owner, std::ostream& out, const progress_ca
         dump_writer file(out);
         file.line(build_dump_header(tx, schemas));
         std::int64_t rows = 0;
-        for (const auto& t : tables) {
+        for (const auto& table : tables) {
             tx.exec_script(
                 fmt::format("declare stored no scroll cursor for select row_to_json(r)::text as line from "
                             "(select {} from {} t order by {}) r",
-                    t.columns, t.name, t.sorting));
-            const auto& read = t.has_bytes ? read_large_rows : read_rows;
+                    table.columns, table.name, table.sorting));
+            const auto& read = table.has_bytes ? read_large_rows : read_rows;
             for (auto some = tx.exec(read); !some.empty() && out; some = tx.exec(read)) {
                 for (const auto& r : some)
-                    file.line(fmt::format(R"(["{}",{}])", t.name, r[0].c_str()));
+                    file.line(fmt::format(R"(["{}",{}])", table.name, r[0].c_str()));
                 rows += some.size();
                 if (on_progress)
                     on_progress(rows);

@@ -15,9 +15,9 @@ constexpr std::size_t max_keys = 100;
 class category final : public std::error_category
 {
     const char* name() const noexcept override { return "oidc"; }
-    std::string message(int e) const override
+    std::string message(int code) const override
     {
-        switch (static_cast<oidc_errc>(e)) {
+        switch (static_cast<oidc_errc>(code)) {
         case oidc_errc::unreachable:
             return "could not connect to the provider";
         case oidc_errc::bad_response:
@@ -35,55 +35,55 @@ class category final : public std::error_category
     }
 };
 
-std::optional<std::int64_t> integer_member(const nlohmann::json& j, const char* name)
+std::optional<std::int64_t> integer_member(const nlohmann::json& object, const char* name)
 {
-    const auto at = j.find(name);
-    if (at == j.end() || !at->is_number_integer())
+    const auto at = object.find(name);
+    if (at == object.end() || !at->is_number_integer())
         return std::nullopt;
     return at->get<std::int64_t>();
 }
 
-std::optional<std::string> optional_string_member(const nlohmann::json& j, const char* name)
+std::optional<std::string> optional_string_member(const nlohmann::json& object, const char* name)
 {
-    const auto at = j.find(name);
-    return at != j.end() && at->is_string() ? std::optional(at->get<std::string>()) : std::nullopt;
+    const auto at = object.find(name);
+    return at != object.end() && at->is_string() ? std::optional(at->get<std::string>()) : std::nullopt;
 }
 
 // Telegram's example shows a number, but other clients report that a string of digits arrives.
-std::optional<std::int64_t> telegram_id_of(const nlohmann::json& j)
+std::optional<std::int64_t> telegram_id_of(const nlohmann::json& object)
 {
-    const auto digits = optional_string_member(j, "id");
+    const auto digits = optional_string_member(object, "id");
     if (!digits)
-        return integer_member(j, "id");
+        return integer_member(object, "id");
     std::int64_t id = 0;
     const auto* end = digits->data() + digits->size();
     const auto parsed = std::from_chars(digits->data(), end, id);
     return parsed.ec == std::errc() && parsed.ptr == end ? std::optional(id) : std::nullopt;
 }
 
-id_token_claims parse_claims(const nlohmann::json& j)
+id_token_claims parse_claims(const nlohmann::json& object)
 {
     id_token_claims out;
-    out.issuer = string_or_empty(j, "iss");
-    out.subject = string_or_empty(j, "sub");
-    if (const auto aud = j.find("aud"); aud != j.end()) {
+    out.issuer = string_or_empty(object, "iss");
+    out.subject = string_or_empty(object, "sub");
+    if (const auto aud = object.find("aud"); aud != object.end()) {
         if (aud->is_string())
             out.audience.push_back(aud->get<std::string>());
         if (aud->is_array())
             for (const auto& one : *aud)
                 out.audience.push_back(one.is_string() ? one.get<std::string>() : std::string());
     }
-    out.authorized_party = optional_string_member(j, "azp");
-    out.nonce = optional_string_member(j, "nonce");
-    out.expires = integer_member(j, "exp");
-    out.issued = integer_member(j, "iat");
-    out.email = string_or_empty(j, "email");
-    const auto checked = j.find("email_verified");
-    out.email_verified = checked != j.end() && checked->is_boolean() && checked->get<bool>();
-    out.given_name = string_or_empty(j, "given_name");
-    out.family_name = string_or_empty(j, "family_name");
-    out.username = string_or_empty(j, "preferred_username");
-    out.telegram_id = telegram_id_of(j);
+    out.authorized_party = optional_string_member(object, "azp");
+    out.nonce = optional_string_member(object, "nonce");
+    out.expires = integer_member(object, "exp");
+    out.issued = integer_member(object, "iat");
+    out.email = string_or_empty(object, "email");
+    const auto checked = object.find("email_verified");
+    out.email_verified = checked != object.end() && checked->is_boolean() && checked->get<bool>();
+    out.given_name = string_or_empty(object, "given_name");
+    out.family_name = string_or_empty(object, "family_name");
+    out.username = string_or_empty(object, "preferred_username");
+    out.telegram_id = telegram_id_of(object);
     return out;
 }
 
@@ -95,9 +95,9 @@ const std::error_category& oidc_category() noexcept
     return one;
 }
 
-std::error_code make_error_code(oidc_errc e) noexcept
+std::error_code make_error_code(oidc_errc code) noexcept
 {
-    return {static_cast<int>(e), oidc_category()};
+    return {static_cast<int>(code), oidc_category()};
 }
 
 base::result<key_set> key_set::parse(std::string_view json)

@@ -22,7 +22,7 @@ enum class oidc_errc
     wrong_claims,    // genuine, but not for us or not valid now
 };
 const std::error_category& oidc_category() noexcept;
-std::error_code make_error_code(oidc_errc e) noexcept;
+std::error_code make_error_code(oidc_errc code) noexcept;
 
 // A provider's public keys by key ID. Supports RSA and P-256 and skips other keys in a set, so that a new kind of key
 // breaks nothing. Copies share the keys.

@@ -45,9 +45,9 @@ bool is_secure_endpoint(const std::string& url, const std::string& issuer)
 
 } // namespace
 
-std::chrono::seconds cache_lifetime(const http::headers& h)
+std::chrono::seconds cache_lifetime(const http::headers& headers)
 {
-    const auto text = h.get("Cache-Control").value_or("");
+    const auto text = headers.get("Cache-Control").value_or("");
     const auto at = text.find("max-age=");
     if (at == text.npos)
         return 1h;

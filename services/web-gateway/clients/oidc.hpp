@@ -48,7 +48,7 @@ struct oidc_callback
 class oidc_client
 {
 public:
-    oidc_client(http::client& web, oidc_settings s) : web_(web), settings_(std::move(s)) {}
+    oidc_client(http::client& web, oidc_settings settings) : web_(web), settings_(std::move(settings)) {}
 
     async::task<base::result<std::string>> authorization_url(oidc_auth_request start);
 
@@ -77,6 +77,6 @@ private:
 
 // The cache lifetime from "Cache-Control: max-age=n", clamped between a minute and a day; an hour without
 // max-age.
-std::chrono::seconds cache_lifetime(const http::headers& h);
+std::chrono::seconds cache_lifetime(const http::headers& headers);
 
 } // namespace coursegate::web_gateway

@@ -124,17 +124,18 @@ boomstream_audit read_audit(const pqxx::row& row)
 
 } // namespace
 
-std::vector<listed_grant> list_grants(db::transaction& tx, const grant_filter& f)
+std::vector<listed_grant> list_grants(db::transaction& tx, const grant_filter& filter)
 {
     std::vector<listed_grant> out;
-    for (const auto& r : tx.exec(select_grants, f.course_id, f.user_id, f.lesson_id, f.state, f.cause,
-             f.before, f.limit, f.visible_courses, f.provider_reason, f.from, f.to))
+    for (const auto& row : tx.exec(select_grants, filter.course_id, filter.user_id, filter.lesson_id,
+             filter.state, filter.cause, filter.before, filter.limit, filter.visible_courses,
+             filter.provider_reason, filter.from, filter.to))
     {
-        auto g = db::read<listed_grant>(r);
-        g.grant = read_grant(r);
-        g.email = db::get_optional<std::string>(r, "email").value_or("");
-        g.boom_media = db::get_optional<std::string>(r, "boom_media").value_or("");
-        out.push_back(std::move(g));
+        auto grant = db::read<listed_grant>(row);
+        grant.grant = read_grant(row);
+        grant.email = db::get_optional<std::string>(row, "email").value_or("");
+        grant.boom_media = db::get_optional<std::string>(row, "boom_media").value_or("");
+        out.push_back(std::move(grant));
     }
     return out;
 }
@@ -168,10 +169,11 @@ std::map<std::pair<std::int64_t, std::int64_t>, manual_decision> load_manual_dec
     db::transaction& tx, const base::uuid& user_id)
 {
     std::map<std::pair<std::int64_t, std::int64_t>, manual_decision> out;
-    for (const auto& r : tx.exec(select_manual_decisions, user_id)) {
-        const std::pair lesson{db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id")};
-        out[lesson] = {
-            db::get<bool>(r, "open"), db::get<std::string>(r, "by"), db::get<std::string>(r, "because")};
+    for (const auto& row : tx.exec(select_manual_decisions, user_id)) {
+        const std::pair lesson{
+            db::get<std::int64_t>(row, "course_id"), db::get<std::int64_t>(row, "lesson_id")};
+        out[lesson] = {db::get<bool>(row, "open"), db::get<std::string>(row, "by"),
+            db::get<std::string>(row, "because")};
     }
     return out;
 }

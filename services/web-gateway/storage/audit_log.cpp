@@ -29,11 +29,11 @@ constexpr db::statement select_since{"accounts.select_since", R"(
     select coalesce(jsonb_agg(jsonb_build_object('action', action, 'target', target, 'before', before, 'after', after)
       order by id), '[]')::text as changes from accounts.audit_log where id > $1 and request_id = $2)"};
 
-std::optional<std::string> dump_unless_null(const nlohmann::json& j)
+std::optional<std::string> dump_unless_null(const nlohmann::json& value)
 {
-    if (j.is_null())
+    if (value.is_null())
         return std::nullopt;
-    return j.dump();
+    return value.dump();
 }
 
 } // namespace
@@ -68,11 +68,12 @@ void audit_download(db::transaction& tx, const actor& by, std::string_view what,
 }
 
 void write_remote_audit(db::transaction& tx, const std::string& message_id,
-    const events::audit_entry_created& e, const std::string& daemon)
+    const events::audit_entry_created& event, const std::string& daemon)
 {
     if (outbox::is_first_delivery(tx, "web_gateway.on_audit_entry_created", message_id))
-        tx.exec(insert_remote_audit, e.actor, e.on_behalf_of, e.action, e.target, e.before, e.after, e.reason,
-            e.request_id.value_or(""), e.address, e.api_key_id, e.via_daemon, e.done_at, daemon);
+        tx.exec(insert_remote_audit, event.actor, event.on_behalf_of, event.action, event.target,
+            event.before, event.after, event.reason, event.request_id.value_or(""), event.address,
+            event.api_key_id, event.via_daemon, event.done_at, daemon);
 }
 
 } // namespace coursegate::web_gateway

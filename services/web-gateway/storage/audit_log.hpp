@@ -39,6 +39,6 @@ void audit_download(db::transaction& tx, const actor& by, std::string_view what,
 // Logs a change that a person made in another daemon, with the time of the change, but none in the
 // future. `daemon` is the sender as the broker has proved it. Idempotent per `message_id`.
 void write_remote_audit(db::transaction& tx, const std::string& message_id,
-    const events::audit_entry_created& e, const std::string& daemon);
+    const events::audit_entry_created& event, const std::string& daemon);
 
 } // namespace coursegate::web_gateway

@@ -64,15 +64,15 @@ template <class Event>
 events::envelope make_request_event(
     const actor& by, const base::uuid& request_id, std::int64_t course_id, const user_lesson& what)
 {
-    Event e;
-    e.request_id = request_id;
-    e.user_id = what.user_id;
-    e.course_id = course_id;
-    e.lesson_id = what.lesson_id;
-    e.actor = by.name();
-    e.reason = by.why.value_or("");
-    e.message_to_student = by.message_to_student;
-    return events::wrap(service_name, e, cause_of(by));
+    Event event;
+    event.request_id = request_id;
+    event.user_id = what.user_id;
+    event.course_id = course_id;
+    event.lesson_id = what.lesson_id;
+    event.actor = by.name();
+    event.reason = by.why.value_or("");
+    event.message_to_student = by.message_to_student;
+    return events::wrap(service_name, event, cause_of(by));
 }
 
 } // namespace
@@ -111,22 +111,22 @@ int undo_access_batch(
 {
     std::vector<user_lesson> lessons;
     std::vector<events::envelope> envelopes;
-    events::undo_requested e;
-    e.actor = by.name();
-    for (const auto& r : tx.exec(undo_requests, batch_id)) {
-        e.request_id = db::get<base::uuid>(r, "request_id");
-        e.kind = db::get<std::string>(r, "kind");
-        e.user_id = db::get<base::uuid>(r, "user_id");
-        e.course_id = db::get<std::int64_t>(r, "course_id");
-        e.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-        lessons.push_back({e.user_id, e.lesson_id});
-        envelopes.push_back(events::wrap(service_name, e, cause_of(by)));
+    events::undo_requested event;
+    event.actor = by.name();
+    for (const auto& row : tx.exec(undo_requests, batch_id)) {
+        event.request_id = db::get<base::uuid>(row, "request_id");
+        event.kind = db::get<std::string>(row, "kind");
+        event.user_id = db::get<base::uuid>(row, "user_id");
+        event.course_id = db::get<std::int64_t>(row, "course_id");
+        event.lesson_id = db::get<std::int64_t>(row, "lesson_id");
+        lessons.push_back({event.user_id, event.lesson_id});
+        envelopes.push_back(events::wrap(service_name, event, cause_of(by)));
     }
-    if (lessons.empty() || !permissions.can_view(e.course_id))
+    if (lessons.empty() || !permissions.can_view(event.course_id))
         throw request_error(error_kind::not_found, slug::not_found,
             "Nothing to undo for this ID: it was already undone, or more than an hour has passed.", "id");
-    require_can_edit(permissions, e.course_id);
-    write_audit_rows(tx, by, "grant.undo", batch_id, e.course_id, lessons);
+    require_can_edit(permissions, event.course_id);
+    write_audit_rows(tx, by, "grant.undo", batch_id, event.course_id, lessons);
     outbox::add_envelopes(tx, envelopes);
     return static_cast<int>(lessons.size());
 }
@@ -137,18 +137,18 @@ void reset_to_rules(
     std::vector<base::uuid> requests, people;
     std::vector<std::int64_t> lessons;
     std::vector<events::envelope> envelopes;
-    events::undo_requested e;
-    e.kind = "reset";
-    e.course_id = course_id;
-    e.actor = by.name();
+    events::undo_requested event;
+    event.kind = "reset";
+    event.course_id = course_id;
+    event.actor = by.name();
     for (const auto& one : what) {
-        e.request_id = requests.emplace_back(base::new_uuid());
-        e.user_id = people.emplace_back(one.user_id);
-        e.lesson_id = lessons.emplace_back(one.lesson_id);
-        envelopes.push_back(events::wrap(service_name, e, cause_of(by)));
+        event.request_id = requests.emplace_back(base::new_uuid());
+        event.user_id = people.emplace_back(one.user_id);
+        event.lesson_id = lessons.emplace_back(one.lesson_id);
+        envelopes.push_back(events::wrap(service_name, event, cause_of(by)));
     }
-    tx.exec(insert_batch, e.kind, course_id, e.actor, nullptr, requests, people, lessons, by.why.value_or(""),
-        nullptr);
+    tx.exec(insert_batch, event.kind, course_id, event.actor, nullptr, requests, people, lessons,
+        by.why.value_or(""), nullptr);
     write_audit_rows(tx, by, "grant.reset", base::new_uuid(), course_id, what);
     outbox::add_envelopes(tx, envelopes);
 }

@@ -108,27 +108,27 @@ std::optional<trail_progress> progress_of(
     const auto rows = tx.exec(select_progress, course_id, stepik_user_id, lesson_id);
     if (rows.empty())
         return std::nullopt;
-    const auto& r = rows[0];
+    const auto& row = rows[0];
     trail_progress out;
-    out.passed = db::get<bool>(r, "passed");
-    out.steps_passed = db::get<int>(r, "steps_passed");
-    out.steps_total = db::get<int>(r, "steps_total");
-    out.in_review = !out.passed && db::get<bool>(r, "in_review");
+    out.passed = db::get<bool>(row, "passed");
+    out.steps_passed = db::get<int>(row, "steps_passed");
+    out.steps_total = db::get<int>(row, "steps_total");
+    out.in_review = !out.passed && db::get<bool>(row, "in_review");
     const auto numbers = [&](const char* column) {
-        return db::get_optional<std::vector<std::int64_t>>(r, column).value_or(std::vector<std::int64_t>());
+        return db::get_optional<std::vector<std::int64_t>>(row, column).value_or(std::vector<std::int64_t>());
     };
-    for (const auto& m : tx.exec(select_missing_steps, course_id, lesson_id, numbers("missing_steps"),
+    for (const auto& step_row : tx.exec(select_missing_steps, course_id, lesson_id, numbers("missing_steps"),
              numbers("tried_steps"), numbers("submission_counts"), numbers("steps_in_review")))
-        out.missing.push_back({.step_id = db::get<std::int64_t>(m, "step_id"),
-            .position = db::get_optional<int>(m, "position"),
-            .is_reviewed = db::get<bool>(m, "is_reviewed"),
-            .max_submissions = db::get<int>(m, "max_submissions"),
-            .submissions = db::get<int>(m, "submissions"),
-            .is_in_review = db::get<bool>(m, "is_in_review")});
-    out.earliest_passed_at = db::get_optional<base::time_point>(r, "earliest_passed_at");
-    out.latest_passed_at = db::get_optional<base::time_point>(r, "latest_passed_at");
-    out.seen_at = db::get_optional<base::time_point>(r, "seen_at");
-    out.backfill = db::get_optional<bool>(r, "backfill").value_or(false);
+        out.missing.push_back({.step_id = db::get<std::int64_t>(step_row, "step_id"),
+            .position = db::get_optional<int>(step_row, "position"),
+            .is_reviewed = db::get<bool>(step_row, "is_reviewed"),
+            .max_submissions = db::get<int>(step_row, "max_submissions"),
+            .submissions = db::get<int>(step_row, "submissions"),
+            .is_in_review = db::get<bool>(step_row, "is_in_review")});
+    out.earliest_passed_at = db::get_optional<base::time_point>(row, "earliest_passed_at");
+    out.latest_passed_at = db::get_optional<base::time_point>(row, "latest_passed_at");
+    out.seen_at = db::get_optional<base::time_point>(row, "seen_at");
+    out.backfill = db::get_optional<bool>(row, "backfill").value_or(false);
     return out;
 }
 

@@ -52,11 +52,11 @@ work_request new_request(const actor& by, const char* kind, std::int64_t course_
     return out;
 }
 
-void write_request(db::transaction& tx, const work_request& o, const std::string& reason = {},
+void write_request(db::transaction& tx, const work_request& request, const std::string& reason = {},
     const std::optional<std::string>& message_to_student = {})
 {
-    tx.exec(insert_request, o.request_id, o.kind, o.course_id, o.lesson_id, o.user_id, o.stepik_user_id,
-        o.actor, reason, message_to_student);
+    tx.exec(insert_request, request.request_id, request.kind, request.course_id, request.lesson_id,
+        request.user_id, request.stepik_user_id, request.actor, reason, message_to_student);
 }
 
 std::string course_audit_target(std::int64_t course_id)
@@ -74,18 +74,18 @@ std::string lesson_audit_target(const base::uuid& user_id, std::int64_t course_i
 base::uuid create_device_request(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_id, const std::string& reason)
 {
-    auto o = new_request(by, "devices", course_id);
-    o.user_id = user_id;
-    o.lesson_id = lesson_id;
-    write_request(tx, o, reason);
-    events::device_reset_requested e;
-    e.request_id = o.request_id;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    e.lesson_id = lesson_id;
-    e.actor = o.actor;
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+    auto request = new_request(by, "devices", course_id);
+    request.user_id = user_id;
+    request.lesson_id = lesson_id;
+    write_request(tx, request, reason);
+    events::device_reset_requested event;
+    event.request_id = request.request_id;
+    event.user_id = user_id;
+    event.course_id = course_id;
+    event.lesson_id = lesson_id;
+    event.actor = request.actor;
+    outbox::add(tx, service_name, event, cause_of(by));
+    return request.request_id;
 }
 
 // grant_requested and grant_revoke_requested have the same fields.
@@ -93,26 +93,26 @@ template <class Event>
 base::uuid create_lesson_request(db::transaction& tx, const actor& by, const char* kind,
     const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
 {
-    auto o = new_request(by, kind, course_id);
-    o.lesson_id = lesson_id;
-    o.user_id = user_id;
-    write_request(tx, o, by.why.value_or(""), by.message_to_student);
+    auto request = new_request(by, kind, course_id);
+    request.lesson_id = lesson_id;
+    request.user_id = user_id;
+    write_request(tx, request, by.why.value_or(""), by.message_to_student);
     nlohmann::json after;
-    after["request_id"] = base::to_string(o.request_id);
+    after["request_id"] = base::to_string(request.request_id);
     if (by.message_to_student)
         after["message_to_student"] = *by.message_to_student;
     write_audit(tx, by, std::string_view(kind) == "grant" ? "grant.grant" : "grant.revoke",
         lesson_audit_target(user_id, course_id, lesson_id), nullptr, after);
-    Event e;
-    e.request_id = o.request_id;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    e.lesson_id = lesson_id;
-    e.actor = o.actor;
-    e.reason = by.why.value_or("");
-    e.message_to_student = by.message_to_student;
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+    Event event;
+    event.request_id = request.request_id;
+    event.user_id = user_id;
+    event.course_id = course_id;
+    event.lesson_id = lesson_id;
+    event.actor = request.actor;
+    event.reason = by.why.value_or("");
+    event.message_to_student = by.message_to_student;
+    outbox::add(tx, service_name, event, cause_of(by));
+    return request.request_id;
 }
 
 } // namespace
@@ -133,38 +133,38 @@ base::uuid request_revoke(db::transaction& tx, const actor& by, const base::uuid
 base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::int64_t stepik_user_id, const std::optional<base::uuid>& user_id)
 {
-    auto o = new_request(by, "sync", course_id);
-    o.user_id = user_id;
-    o.stepik_user_id = stepik_user_id;
-    write_request(tx, o);
+    auto request = new_request(by, "sync", course_id);
+    request.user_id = user_id;
+    request.stepik_user_id = stepik_user_id;
+    write_request(tx, request);
     write_audit(tx, by, "sync.request",
         course_audit_target(course_id) + "/student/" + std::to_string(stepik_user_id), nullptr,
-        nlohmann::json{{"request_id", base::to_string(o.request_id)}});
-    events::sync_requested e;
-    e.request_id = o.request_id;
-    e.course_id = course_id;
-    e.stepik_user_id = stepik_user_id;
-    e.requested_by = o.actor;
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+        nlohmann::json{{"request_id", base::to_string(request.request_id)}});
+    events::sync_requested event;
+    event.request_id = request.request_id;
+    event.course_id = course_id;
+    event.stepik_user_id = stepik_user_id;
+    event.requested_by = request.actor;
+    outbox::add(tx, service_name, event, cause_of(by));
+    return request.request_id;
 }
 
 base::uuid request_boomstream_audit(
     db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs)
 {
-    const auto o = new_request(by, "audit", course_id);
-    write_request(tx, o);
+    const auto request = new_request(by, "audit", course_id);
+    write_request(tx, request);
     write_audit(tx, by, "audit.request", course_audit_target(course_id), nullptr,
-        nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"dry_run", dry_run},
+        nlohmann::json{{"request_id", base::to_string(request.request_id)}, {"dry_run", dry_run},
             {"max_repairs", max_repairs}});
-    events::audit_requested e;
-    e.request_id = o.request_id;
-    e.course_id = course_id;
-    e.dry_run = dry_run;
-    e.max_repairs = max_repairs;
-    e.actor = o.actor;
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+    events::audit_requested event;
+    event.request_id = request.request_id;
+    event.course_id = course_id;
+    event.dry_run = dry_run;
+    event.max_repairs = max_repairs;
+    event.actor = request.actor;
+    outbox::add(tx, service_name, event, cause_of(by));
+    return request.request_id;
 }
 
 base::uuid request_more_devices(
@@ -196,37 +196,39 @@ void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& u
 base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64_t course_id,
     const base::uuid& buyer_id, const base::uuid& user_id, bool keeps_what_is_open)
 {
-    auto o = new_request(by, "takeover", course_id);
-    o.user_id = user_id;
-    write_request(tx, o);
-    events::buyer_import_requested e;
-    e.request_id = o.request_id;
-    e.course_id = course_id;
-    e.resolution = keeps_what_is_open ? "keep" : "rules";
-    e.buyer_id = base::to_string(buyer_id);
-    e.user_id = base::to_string(user_id);
-    e.actor = o.actor;
-    e.reason = by.why.value_or("");
-    write_audit(tx, by, "buyer.import", "user/" + *e.user_id + "/" + course_audit_target(course_id), nullptr,
-        nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"resolution", e.resolution}});
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+    auto request = new_request(by, "takeover", course_id);
+    request.user_id = user_id;
+    write_request(tx, request);
+    events::buyer_import_requested event;
+    event.request_id = request.request_id;
+    event.course_id = course_id;
+    event.resolution = keeps_what_is_open ? "keep" : "rules";
+    event.buyer_id = base::to_string(buyer_id);
+    event.user_id = base::to_string(user_id);
+    event.actor = request.actor;
+    event.reason = by.why.value_or("");
+    write_audit(tx, by, "buyer.import", "user/" + *event.user_id + "/" + course_audit_target(course_id),
+        nullptr,
+        nlohmann::json{
+            {"request_id", base::to_string(request.request_id)}, {"resolution", event.resolution}});
+    outbox::add(tx, service_name, event, cause_of(by));
+    return request.request_id;
 }
 
 base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int64_t course_id)
 {
-    const auto o = new_request(by, "takeover", course_id);
-    write_request(tx, o);
+    const auto request = new_request(by, "takeover", course_id);
+    write_request(tx, request);
     write_audit(tx, by, "buyer.ignore", course_audit_target(course_id), nullptr,
-        nlohmann::json{{"request_id", base::to_string(o.request_id)}});
-    events::buyer_import_requested e;
-    e.request_id = o.request_id;
-    e.course_id = course_id;
-    e.resolution = "leave";
-    e.actor = o.actor;
-    e.reason = by.why.value_or("");
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+        nlohmann::json{{"request_id", base::to_string(request.request_id)}});
+    events::buyer_import_requested event;
+    event.request_id = request.request_id;
+    event.course_id = course_id;
+    event.resolution = "leave";
+    event.actor = request.actor;
+    event.reason = by.why.value_or("");
+    outbox::add(tx, service_name, event, cause_of(by));
+    return request.request_id;
 }
 
 std::optional<work_request> find_request(db::transaction& tx, const base::uuid& request_id)

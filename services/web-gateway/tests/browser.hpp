@@ -40,7 +40,7 @@ class browser
 {
 public:
     // `port` 0: the gateway's own.
-    explicit browser(running_gateway& g, int port = 0);
+    explicit browser(running_gateway& gateway_under_test, int port = 0);
 
     page_response get(const std::string& target, const header_list& headers = {});
     page_response post(const std::string& target, const fields& form, const header_list& headers = {});
@@ -83,9 +83,9 @@ public:
         std::function<http::handler(gateway&)> handler;
     };
 
-    explicit second_gateway(running_gateway& g, std::vector<extra_route> extra = {},
-        const http::server_settings& settings = {}, const gateway_stubs& p = {});
-    second_gateway(running_gateway& g, const gateway_stubs& p);
+    explicit second_gateway(running_gateway& gateway_under_test, std::vector<extra_route> extra = {},
+        const http::server_settings& settings = {}, const gateway_stubs& stubs = {});
+    second_gateway(running_gateway& gateway_under_test, const gateway_stubs& stubs);
     ~second_gateway();
     int port() const;
     gateway& wiring();

@@ -16,8 +16,8 @@ namespace coursegate::web_gateway::tests {
 class stub_providers
 {
 public:
-    explicit stub_providers(running_gateway& g)
-        : gateway_(g), server_(g.executor(), settings(), route_table())
+    explicit stub_providers(running_gateway& gateway_under_test)
+        : gateway_(gateway_under_test), server_(gateway_under_test.executor(), settings(), route_table())
     {
         gateway_.run([this]() -> async::task<void> { co_await server_.start(); });
         url = "http://127.0.0.1:" + std::to_string(server_.port());

@@ -43,7 +43,7 @@ public:
     int port() const { return server_.port(); }
 
 private:
-    async::task<void> serve(testkit::wire::peer& p);
+    async::task<void> serve(testkit::wire::peer& peer);
 
     testkit::wire::scripted_server server_;
 };

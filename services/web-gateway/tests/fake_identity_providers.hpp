@@ -39,8 +39,8 @@ inline bool is_pkce_verifier(std::string_view text)
 class fake_identity_providers
 {
 public:
-    explicit fake_identity_providers(running_gateway& g)
-        : gateway_(g), server_(g.executor(), settings(), route_table())
+    explicit fake_identity_providers(running_gateway& gateway_under_test)
+        : gateway_(gateway_under_test), server_(gateway_under_test.executor(), settings(), route_table())
     {
         gateway_.run([this]() -> async::task<void> { co_await server_.start(); });
         url = "http://127.0.0.1:" + std::to_string(server_.port());
@@ -179,7 +179,7 @@ public:
 
     // Completes the provider redirect as the user that `code` identifies.
     page_response complete_callback(
-        const std::string& provider, const page_response& away, browser& b, const std::string& code)
+        const std::string& provider, const page_response& away, browser& client, const std::string& code)
     {
         REQUIRE(away.status == 303);
         const auto location = away.header("Location");
@@ -187,24 +187,24 @@ public:
         stubs.nonce = sent.get("nonce").value_or("");
         last_callback =
             "/login/" + provider + "/callback?state=" + sent.get("state").value_or("") + "&code=" + code;
-        return b.get(last_callback);
+        return client.get(last_callback);
     }
     page_response sign_in(
-        const std::string& provider, browser& b, const std::string& code, const std::string& next = {})
+        const std::string& provider, browser& client, const std::string& code, const std::string& next = {})
     {
         return complete_callback(provider,
-            b.get("/login/" + provider + (next.empty() ? "" : "?next=" + base::percent_encode(next))), b,
-            code);
+            client.get("/login/" + provider + (next.empty() ? "" : "?next=" + base::percent_encode(next))),
+            client, code);
     }
-    page_response link(const std::string& provider, browser& b, const std::string& code)
+    page_response link(const std::string& provider, browser& client, const std::string& code)
     {
-        const auto csrf = b.csrf();
-        return complete_callback(
-            provider, b.post("/profile/identities/" + provider + "/link", {{"csrf", csrf}}), b, code);
+        const auto csrf = client.csrf();
+        return complete_callback(provider,
+            client.post("/profile/identities/" + provider + "/link", {{"csrf", csrf}}), client, code);
     }
-    page_response unlink(const std::string& provider, browser& b)
+    page_response unlink(const std::string& provider, browser& client)
     {
-        return b.post("/profile/identities/" + provider + "/unlink", {{"csrf", b.csrf()}});
+        return client.post("/profile/identities/" + provider + "/unlink", {{"csrf", client.csrf()}});
     }
 
     std::string last_callback;

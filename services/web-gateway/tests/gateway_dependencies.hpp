@@ -41,11 +41,11 @@ inline const pages& shared_pages()
 struct gateway_dependencies
 {
     gateway_dependencies(async::executor ex, db::pool& db, const base::keyring& keys, feed_reader& feed,
-        base::secret token, std::optional<course_settings> environment = {}, const gateway_stubs& p = {})
+        base::secret token, std::optional<course_settings> environment = {}, const gateway_stubs& stubs = {})
         : visitors(ex, db, keys), web(ex),
-          shared{db, keys, feed, site, visitors, p.providers ? *p.providers : providers, passwords, parked,
-              p.checks ? *p.checks : checks, api_limits, people,
-              make_site_urls(p.settings, "https://play.boomstream.com"), std::move(token), {},
+          shared{db, keys, feed, site, visitors, stubs.providers ? *stubs.providers : providers, passwords,
+              parked, stubs.checks ? *stubs.checks : checks, api_limits, people,
+              make_site_urls(stubs.settings, "https://play.boomstream.com"), std::move(token), {},
               std::move(environment)}
     {}
 

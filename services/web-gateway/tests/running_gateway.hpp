@@ -79,7 +79,7 @@ public:
     void set_api_rate_limit(int per_minute);
 
     // Configures the site URL, its bot and the identity providers.
-    void set_up_providers(const provider_settings& s);
+    void set_up_providers(const provider_settings& settings);
 
     // Enables password sign-in, with an unreachable mail server.
     void set_up_passwords();

@@ -100,8 +100,8 @@ private:
             raw_.erase(0, line + 2 + size + 2);
             if (body.starts_with(":"))
                 comments_ += body;
-            parser_.parse_chunk(body, [this](const http::sse_event& e) {
-                events_.push_back(e);
+            parser_.parse_chunk(body, [this](const http::sse_event& event) {
+                events_.push_back(event);
                 return true;
             });
         }

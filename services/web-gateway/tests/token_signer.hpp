@@ -56,12 +56,14 @@ public:
 
     std::string signature(const std::string& text) const
     {
-        const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> c(EVP_MD_CTX_new(), EVP_MD_CTX_free);
+        const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(
+            EVP_MD_CTX_new(), EVP_MD_CTX_free);
         std::string out(512, '\0');
         auto size = out.size();
         auto* to = reinterpret_cast<unsigned char*>(out.data());
-        EVP_DigestSignInit(c.get(), nullptr, EVP_sha256(), nullptr, key_.get());
-        EVP_DigestSign(c.get(), to, &size, reinterpret_cast<const unsigned char*>(text.data()), text.size());
+        EVP_DigestSignInit(context.get(), nullptr, EVP_sha256(), nullptr, key_.get());
+        EVP_DigestSign(
+            context.get(), to, &size, reinterpret_cast<const unsigned char*>(text.data()), text.size());
         out.resize(size);
         if (is_rsa_)
             return out;
@@ -77,11 +79,11 @@ public:
 private:
     std::string key_parameter(const char* name) const
     {
-        BIGNUM* n = nullptr;
-        EVP_PKEY_get_bn_param(key_.get(), name, &n);
-        std::string bytes(static_cast<std::size_t>(BN_num_bytes(n)), '\0');
-        BN_bn2bin(n, reinterpret_cast<unsigned char*>(bytes.data()));
-        BN_free(n);
+        BIGNUM* number = nullptr;
+        EVP_PKEY_get_bn_param(key_.get(), name, &number);
+        std::string bytes(static_cast<std::size_t>(BN_num_bytes(number)), '\0');
+        BN_bn2bin(number, reinterpret_cast<unsigned char*>(bytes.data()));
+        BN_free(number);
         return base::to_base64url(bytes);
     }
 

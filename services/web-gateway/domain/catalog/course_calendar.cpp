@@ -109,10 +109,10 @@ course_calendar dates_in_course(const course_calendar& dates, const std::vector<
         if (found != nullptr && find_unlock_date(out, scope, id) == nullptr)
             out.push_back(*found);
     };
-    for (const auto& l : structure)
-        if (!l.is_removed) {
-            add("module", l.module_id);
-            add("lesson", l.id);
+    for (const auto& lesson : structure)
+        if (!lesson.is_removed) {
+            add("module", lesson.module_id);
+            add("lesson", lesson.id);
         }
     return out;
 }

@@ -59,23 +59,24 @@ lesson_matches with_renamed_lessons(lesson_matches matches, const std::vector<le
 lesson_matches match_copied_lessons(std::vector<lesson> original, std::vector<lesson> copy)
 {
     for (auto* lessons : {&original, &copy})
-        std::erase_if(*lessons, [](const lesson& l) { return l.is_removed; });
+        std::erase_if(*lessons, [](const lesson& lesson) { return lesson.is_removed; });
     lesson_matches out;
     const auto match_by = [&](auto key) {
-        for (const auto& l : original)
-            if (std::ranges::count(original, key(l), key) == 1 && std::ranges::count(copy, key(l), key) == 1)
+        for (const auto& lesson : original)
+            if (std::ranges::count(original, key(lesson), key) == 1 &&
+                std::ranges::count(copy, key(lesson), key) == 1)
             {
-                const auto found = std::ranges::find(copy, key(l), key);
-                out.emplace(l.id, *found);
+                const auto found = std::ranges::find(copy, key(lesson), key);
+                out.emplace(lesson.id, *found);
                 copy.erase(found);
             }
-        std::erase_if(original, [&](const lesson& l) { return out.contains(l.id); });
+        std::erase_if(original, [&](const lesson& lesson) { return out.contains(lesson.id); });
     };
-    match_by([](const lesson& l) { return l.id; });
-    match_by([](const lesson& l) {
-        return std::pair<std::string_view, std::string_view>(l.module_title, l.title);
+    match_by([](const lesson& lesson) { return lesson.id; });
+    match_by([](const lesson& lesson) {
+        return std::pair<std::string_view, std::string_view>(lesson.module_title, lesson.title);
     });
-    match_by([](const lesson& l) { return std::string_view(l.title); });
+    match_by([](const lesson& lesson) { return std::string_view(lesson.title); });
     return out;
 }
 

@@ -65,14 +65,14 @@ std::set<std::int64_t> find_in_index(
 
 lesson_titles::lesson_titles(const std::vector<lesson>& structure)
 {
-    for (const auto& l : structure) {
-        if (l.is_removed)
+    for (const auto& lesson : structure) {
+        if (lesson.is_removed)
             continue;
-        const auto title = input::fold_for_comparison(l.title);
+        const auto title = input::fold_for_comparison(lesson.title);
         const auto parts = strip_leading_number(title);
-        total_[input::fold_without_punctuation(title)].insert(l.id);
-        unnumbered_[input::fold_without_punctuation(parts.unnumbered)].insert(l.id);
-        digitless_[input::fold_without_punctuation(parts.digitless)].insert(l.id);
+        total_[input::fold_without_punctuation(title)].insert(lesson.id);
+        unnumbered_[input::fold_without_punctuation(parts.unnumbered)].insert(lesson.id);
+        digitless_[input::fold_without_punctuation(parts.digitless)].insert(lesson.id);
     }
 }
 

@@ -212,8 +212,8 @@ media_columns detect_columns(
     for (std::size_t i = 1; i < width; ++i)
         codes.push_back(count_matching_cells(table, i, is_video_code));
     const auto many = codes.empty() ? 0 : *std::max_element(codes.begin(), codes.end());
-    const auto first =
-        std::find_if(codes.begin(), codes.end(), [&](std::size_t n) { return n > 0 && 2 * n >= many; });
+    const auto first = std::find_if(
+        codes.begin(), codes.end(), [&](std::size_t count) { return count > 0 && 2 * count >= many; });
     const auto code = first != codes.end() ? static_cast<std::size_t>(first - codes.begin()) + 1
                       : width > 2          ? 2
                                            : 1;

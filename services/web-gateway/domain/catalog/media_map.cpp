@@ -8,9 +8,9 @@ namespace {
 
 using lesson_part_key = std::pair<std::int64_t, int>; // lesson, part
 
-std::string format_lesson_part(const lesson_part_key& p)
+std::string format_lesson_part(const lesson_part_key& key)
 {
-    return "lesson " + std::to_string(p.first) + ", part " + std::to_string(p.second);
+    return "lesson " + std::to_string(key.first) + ", part " + std::to_string(key.second);
 }
 
 std::string describe_subscription(const subscription_use& use)
@@ -29,11 +29,12 @@ std::string describe_subscription(const subscription_use& use)
            "locked. A subscription of type single prevents that.";
 }
 
-media_row_plan rejected_row(error_kind kind, std::string_view s, std::string message, std::string field)
+media_row_plan rejected_row(
+    error_kind kind, std::string_view sentence, std::string message, std::string field)
 {
     media_row_plan out;
     out.outcome = media_outcome::refused;
-    out.reason.emplace(kind, s, std::move(message), std::move(field));
+    out.reason.emplace(kind, sentence, std::move(message), std::move(field));
     return out;
 }
 
@@ -41,28 +42,28 @@ void collect_changes(const std::map<lesson_part_key, media_part>& before,
     const std::map<lesson_part_key, media_part>& after, media_plan& plan)
 {
     std::set<std::int64_t> changed;
-    for (const auto& [p, m] : before) {
+    for (const auto& [p, video] : before) {
         const auto now = after.find(p);
-        if (now != after.end() && now->second == m)
+        if (now != after.end() && now->second == video)
             continue;
-        plan.to_remove.push_back(m);
-        changed.insert(m.lesson_id);
+        plan.to_remove.push_back(video);
+        changed.insert(video.lesson_id);
     }
-    for (const auto& [p, m] : after) {
+    for (const auto& [p, video] : after) {
         const auto then = before.find(p);
-        if (then != before.end() && then->second == m)
+        if (then != before.end() && then->second == video)
             continue;
-        plan.to_write.push_back(m);
-        changed.insert(m.lesson_id);
+        plan.to_write.push_back(video);
+        changed.insert(video.lesson_id);
     }
     plan.changed_lessons.assign(changed.begin(), changed.end());
 }
 
 } // namespace
 
-std::string_view to_string(media_outcome o)
+std::string_view to_string(media_outcome outcome)
 {
-    return base::name_of(o);
+    return base::name_of(outcome);
 }
 
 std::optional<std::size_t> media_plan::first_refused() const
@@ -74,9 +75,9 @@ std::optional<std::size_t> media_plan::first_refused() const
     return static_cast<std::size_t>(found - rows.begin());
 }
 
-const std::optional<std::string>& subscription_of(const media_catalog& media, const media_part& m)
+const std::optional<std::string>& subscription_of(const media_catalog& media, const media_part& video)
 {
-    return m.subscription_code ? m.subscription_code : media.default_subscription;
+    return video.subscription_code ? video.subscription_code : media.default_subscription;
 }
 
 std::string type_of_subscription(const media_catalog& media, const std::string& code)
@@ -101,61 +102,63 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
     std::map<lesson_part_key, media_part> before;
     std::map<lesson_part_key, media_part> after;
     std::map<std::string, lesson_part_key> where; // video -> lesson part
-    const auto take_in = [&](const media_part& m) {
-        const lesson_part_key p{m.lesson_id, m.part};
-        after.emplace(p, m);
-        where.emplace(m.boom_media, p);
+    const auto take_in = [&](const media_part& video) {
+        const lesson_part_key key{video.lesson_id, video.part};
+        after.emplace(key, video);
+        where.emplace(video.boom_media, key);
     };
-    for (const auto& m : media.existing) {
-        before.emplace(lesson_part_key{m.lesson_id, m.part}, m);
-        if (!whole_course && !named.contains({m.lesson_id, m.part}) && whole_lesson != m.lesson_id)
-            take_in(m); // no row replaces it
+    for (const auto& video : media.existing) {
+        before.emplace(lesson_part_key{video.lesson_id, video.part}, video);
+        if (!whole_course && !named.contains({video.lesson_id, video.part}) &&
+            whole_lesson != video.lesson_id)
+            take_in(video); // no row replaces it
     }
 
     media_plan plan;
-    for (const auto& r : rows) {
-        const lesson_part_key p{r.lesson_id, r.part};
-        const auto known = lessons.find(r.lesson_id);
-        const auto stays = before.find(p);
+    for (const auto& row : rows) {
+        const lesson_part_key key{row.lesson_id, row.part};
+        const auto known = lessons.find(row.lesson_id);
+        const auto stays = before.find(key);
         // A whole map also repeats the existing rows, so a lesson that is gone may keep its videos.
-        if (whole_course && stays != before.end() && stays->second == r && !after.contains(p) &&
-            !where.contains(r.boom_media) && (known == lessons.end() || known->second->is_removed))
+        if (whole_course && stays != before.end() && stays->second == row && !after.contains(key) &&
+            !where.contains(row.boom_media) && (known == lessons.end() || known->second->is_removed))
         {
-            take_in(r);
+            take_in(row);
             plan.rows.emplace_back();
             continue;
         }
         if (known == lessons.end() || known->second->is_removed) {
-            const auto id = std::to_string(r.lesson_id);
+            const auto id = std::to_string(row.lesson_id);
             plan.rows.push_back(rejected_row(error_kind::not_found, slug::lesson_not_found,
                 known == lessons.end() ? "The course has no lesson " + id + "."
                                        : "Lesson " + id + " is no longer in the course on Stepik.",
                 "lesson_id"));
             continue;
         }
-        if (media.missing_videos.contains(r.boom_media)) {
+        if (media.missing_videos.contains(row.boom_media)) {
             plan.rows.push_back(rejected_row(error_kind::not_found, slug::not_found,
-                "Boomstream has no video " + r.boom_media + " in the project of this course.", "boom_media"));
+                "Boomstream has no video " + row.boom_media + " in the project of this course.",
+                "boom_media"));
             continue;
         }
-        if (after.contains(p)) {
+        if (after.contains(key)) {
             plan.rows.push_back(rejected_row(error_kind::conflict, slug::duplicate,
-                "Part " + std::to_string(r.part) + " of lesson " + std::to_string(r.lesson_id) +
+                "Part " + std::to_string(row.part) + " of lesson " + std::to_string(row.lesson_id) +
                     " is listed twice.",
                 "part"));
             continue;
         }
-        if (const auto taken = where.find(r.boom_media); taken != where.end()) {
+        if (const auto taken = where.find(row.boom_media); taken != where.end()) {
             plan.rows.push_back(rejected_row(error_kind::conflict, slug::duplicate,
-                "Video " + r.boom_media + " is already attached to " + format_lesson_part(taken->second) +
+                "Video " + row.boom_media + " is already attached to " + format_lesson_part(taken->second) +
                     ".",
                 "boom_media"));
             continue;
         }
-        take_in(r);
-        plan.rows.emplace_back().outcome = stays == before.end() ? media_outcome::added
-                                           : stays->second == r  ? media_outcome::unchanged
-                                                                 : media_outcome::changed;
+        take_in(row);
+        plan.rows.emplace_back().outcome = stays == before.end()  ? media_outcome::added
+                                           : stays->second == row ? media_outcome::unchanged
+                                                                  : media_outcome::changed;
     }
 
     collect_changes(before, after, plan);
@@ -170,12 +173,12 @@ std::vector<subscription_use> subscription_uses(const media_catalog& media)
         uses[code].kind = kind;
     if (media.default_subscription)
         uses[*media.default_subscription].is_default = true;
-    for (const auto& m : media.existing) {
-        const auto& code = subscription_of(media, m);
+    for (const auto& video : media.existing) {
+        const auto& code = subscription_of(media, video);
         if (!code)
             continue;
         ++uses[*code].videos;
-        lessons[*code].insert(m.lesson_id);
+        lessons[*code].insert(video.lesson_id);
     }
 
     std::vector<subscription_use> out;
@@ -199,11 +202,12 @@ std::vector<subscription_use> subscriptions_exposed_by(const media_catalog& medi
     for (const auto& m : plan.to_remove)
         removed.emplace(m.lesson_id, m.part);
     auto then = media;
-    std::erase_if(
-        then.existing, [&](const media_part& m) { return removed.contains({m.lesson_id, m.part}); });
+    std::erase_if(then.existing,
+        [&](const media_part& video) { return removed.contains({video.lesson_id, video.part}); });
     then.existing.insert(then.existing.end(), plan.to_write.begin(), plan.to_write.end());
     auto out = subscription_uses(then);
-    std::erase_if(out, [&](const subscription_use& u) { return u.exposed_lesson_count <= before[u.code]; });
+    std::erase_if(
+        out, [&](const subscription_use& usage) { return usage.exposed_lesson_count <= before[usage.code]; });
     return out;
 }
 
@@ -227,8 +231,8 @@ media_part with_history(const media_catalog& media, media_part row)
 std::vector<lesson> lessons_without_videos(const media_catalog& media)
 {
     auto out = media.structure;
-    std::erase_if(out, [&](const lesson& l) {
-        return l.is_removed || std::ranges::count(media.existing, l.id, &media_part::lesson_id) > 0;
+    std::erase_if(out, [&](const lesson& lesson) {
+        return lesson.is_removed || std::ranges::count(media.existing, lesson.id, &media_part::lesson_id) > 0;
     });
     return out;
 }

@@ -24,7 +24,7 @@ enum class media_outcome
     refused,
 };
 BOOST_DESCRIBE_ENUM(media_outcome, added, changed, unchanged, refused)
-std::string_view to_string(media_outcome o);
+std::string_view to_string(media_outcome outcome);
 
 struct media_row_plan
 {
@@ -56,7 +56,7 @@ struct media_catalog
 };
 
 // The subscription that opens a video: its own, else the course's default; nothing if neither is set.
-const std::optional<std::string>& subscription_of(const media_catalog& media, const media_part& m);
+const std::optional<std::string>& subscription_of(const media_catalog& media, const media_part& video);
 
 // "group" or "single"; empty if it is unknown.
 std::string type_of_subscription(const media_catalog& media, const std::string& code);

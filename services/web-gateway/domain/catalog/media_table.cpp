@@ -186,17 +186,17 @@ public:
     }
 
     // Fills in what the table has no column for: from the same video, else from the video that it replaces.
-    void fill_missing_fields(media_part& m, const video_columns& at) const
+    void fill_missing_fields(media_part& part, const video_columns& at) const
     {
-        const auto video = videos_.find(m.boom_media);
-        const auto same_part = by_lesson_part_.find({m.lesson_id, m.part});
+        const auto video = videos_.find(part.boom_media);
+        const auto same_part = by_lesson_part_.find({part.lesson_id, part.part});
         if (video == videos_.end() && same_part == by_lesson_part_.end())
             return;
         const auto& before = video != videos_.end() ? *video->second : *same_part->second;
         if (!at.subscription)
-            m.subscription_code = before.subscription_code;
+            part.subscription_code = before.subscription_code;
         if (!at.title)
-            m.title = before.title;
+            part.title = before.title;
     }
 
 private:
@@ -222,28 +222,30 @@ std::vector<media_part> parse_row_videos(const input::table_row& row, const medi
     for (const auto& video : at.videos) {
         if (row.cell(video.code).empty())
             continue;
-        media_part m;
-        m.lesson_id = lesson_id;
-        m.part = part;
-        m.boom_media = value_or_throw(input::parse_media_code(row.cell(video.code)));
-        if (std::any_of(out.begin(), out.end(), [&](const auto& o) { return o.boom_media == m.boom_media; }))
+        media_part entry;
+        entry.lesson_id = lesson_id;
+        entry.part = part;
+        entry.boom_media = value_or_throw(input::parse_media_code(row.cell(video.code)));
+        if (std::any_of(
+                out.begin(), out.end(), [&](const auto& o) { return o.boom_media == entry.boom_media; }))
             continue; // the row has both the video's URL and its code
         std::string_view wrong =
             say("A subscription code can have up to 64 letters, digits, hyphens and underscores.");
         try {
             if (const auto& code = video.subscription ? row.cell(*video.subscription) : std::string();
                 !code.empty())
-                m.subscription_code = validate_subscription_code(code, "subscription_code");
+                entry.subscription_code = validate_subscription_code(code, "subscription_code");
             wrong = say("The title must be one line of up to 200 characters.");
             if (video.title)
-                m.title = validate_line(parse_video_title(row, at, *video.title, separator), "title", 200);
+                entry.title =
+                    validate_line(parse_video_title(row, at, *video.title, separator), "title", 200);
         }
         catch (const request_error&) {
             throw media_row_error{make_message(wrong)};
         }
-        existing.fill_missing_fields(m, video);
+        existing.fill_missing_fields(entry, video);
         last = std::max(last, part++);
-        out.push_back(std::move(m));
+        out.push_back(std::move(entry));
     }
     return out;
 }
@@ -266,9 +268,9 @@ media_table read_media_table(std::string_view text, const media_catalog& media)
         detect_columns(table, [&](const std::string& cell) { return lessons.matches_lesson(cell); });
     media_table out;
     out.unused = at.unused;
-    const auto add = [&](int line, media_part m, input::error_message error) {
+    const auto add = [&](int line, media_part video, input::error_message error) {
         out.lines.push_back(line);
-        out.rows.push_back(std::move(m));
+        out.rows.push_back(std::move(video));
         out.errors.push_back(std::move(error));
     };
     std::map<std::int64_t, int> parts;

@@ -4,12 +4,12 @@
 
 namespace coursegate::web_gateway {
 
-std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& c,
+std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
     const student_status& who, base::time_point now)
 {
-    const auto is = evaluate_access(c, before, who, now);
-    const auto would_be = evaluate_access(c, after, who, now);
+    const auto is = evaluate_access(course, before, who, now);
+    const auto would_be = evaluate_access(course, after, who, now);
     std::vector<std::int64_t> out;
     for (std::size_t i = 0; i < after.size(); ++i)
         if (would_be[i].open && !is[i].open)
@@ -38,12 +38,12 @@ std::vector<std::optional<base::time_point>> former_rule_times(const std::vector
 {
     std::vector<std::optional<base::time_point>> out;
     std::optional<base::time_point> former;
-    for (const auto& l : structure) {
+    for (const auto& lesson : structure) {
         out.emplace_back();
-        if (l.is_removed)
+        if (lesson.is_removed)
             continue;
-        const auto is = rule_for(l, before);
-        const auto would_be = rule_for(l, after);
+        const auto is = rule_for(lesson, before);
+        const auto would_be = rule_for(lesson, after);
         const bool changes = is.rule != would_be.rule || is.days != would_be.days;
         if (const auto time = saved.find({is.scope, is.scope_id}); changes && time != saved.end())
             former = time->second;
@@ -55,13 +55,13 @@ std::vector<std::optional<base::time_point>> former_rule_times(const std::vector
 }
 
 std::vector<std::int64_t> lessons_unlocked_only_by(
-    const courses::course& c, const rule_change& change, const student_status& who, base::time_point now)
+    const courses::course& course, const rule_change& change, const student_status& who, base::time_point now)
 {
     const auto& after = change.after;
     if (std::ranges::all_of(who.lessons, [](const lesson_status& lesson) { return lesson.unlocks.empty(); }))
         return {};
     // Leaving, a closure and the end of access would hide what the rules say, and each can be reversed.
-    auto running = c;
+    auto running = course;
     running.access_until.reset();
     auto newcomer = who;
     newcomer.has_left = false;

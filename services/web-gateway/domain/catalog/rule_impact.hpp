@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 
 // The lessons that would unlock to a student at once if `after` replaced `before`. Both are the terms of the same
 // lessons, under two sets of rules.
-std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& c,
+std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
     const student_status& who, base::time_point now);
 
@@ -43,7 +43,7 @@ struct rule_change
 
 // The student's unlocked lessons that `before` allows, and that nothing would unlock under `after`: no rule, pass,
 // purchase or manual grant. Videos that the student had before the former rule, or earned in another lesson, are left out.
-std::vector<std::int64_t> lessons_unlocked_only_by(
-    const courses::course& c, const rule_change& change, const student_status& who, base::time_point now);
+std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& course, const rule_change& change,
+    const student_status& who, base::time_point now);
 
 } // namespace coursegate::web_gateway

@@ -27,22 +27,23 @@ subscription_change plan_subscription_change(const media_catalog& media, const s
     const std::string& kind, const std::optional<std::set<std::string>>& listed)
 {
     subscription_change out{code, kind, media.existing};
-    std::erase_if(out.videos, [&](const media_part& m) {
-        return m.subscription_code && type_of_subscription(media, *m.subscription_code) == "single";
+    std::erase_if(out.videos, [&](const media_part& video) {
+        return video.subscription_code && type_of_subscription(media, *video.subscription_code) == "single";
     });
     if (listed) {
         out.missing = out.videos;
-        std::erase_if(*out.missing, [&](const media_part& m) { return listed->contains(m.boom_media); });
+        std::erase_if(
+            *out.missing, [&](const media_part& video) { return listed->contains(video.boom_media); });
     }
     return out;
 }
 
 std::string_view subscription_change_error(
-    const subscription_change& change, const course& c, bool is_confirmed)
+    const subscription_change& change, const course& course, bool is_confirmed)
 {
     if (change.kind == "group")
         return group_is_unsuitable;
-    if (change.code == c.free_lessons_subscription_code)
+    if (change.code == course.free_lessons_subscription_code)
         return subscription_is_shared;
     if (change.missing && !change.missing->empty())
         return say("Some course videos are missing from the subscription. Add them in Boomstream, then check "
@@ -58,7 +59,8 @@ std::string_view free_subscription_error(const media_catalog& media, const std::
     if (type_of_subscription(media, code) == "group")
         return group_is_unsuitable;
     if (code == media.default_subscription ||
-        std::ranges::any_of(media.existing, [&](const media_part& m) { return m.subscription_code == code; }))
+        std::ranges::any_of(
+            media.existing, [&](const media_part& video) { return video.subscription_code == code; }))
         return subscription_is_shared;
     return {};
 }

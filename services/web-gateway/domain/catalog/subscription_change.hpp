@@ -30,7 +30,7 @@ subscription_change plan_subscription_change(const media_catalog& media, const s
 // Why the change must not be made, as a translatable message; empty if it may. With `is_confirmed` the author vouches
 // for the type and the videos where Boomstream does not report them.
 std::string_view subscription_change_error(
-    const subscription_change& change, const course& c, bool is_confirmed);
+    const subscription_change& change, const course& course, bool is_confirmed);
 
 // Why visitors must not get codes in this subscription, as a translatable message; empty if nothing is known against
 // it.

@@ -53,10 +53,10 @@ std::map<std::int64_t, std::string> match_videos_by_title(
 std::map<std::int64_t, const media_part*> first_part_by_lesson(const media_catalog& media)
 {
     std::map<std::int64_t, const media_part*> out;
-    for (const auto& m : media.existing) {
-        auto& first = out[m.lesson_id];
-        if (first == nullptr || m.part < first->part)
-            first = &m;
+    for (const auto& video : media.existing) {
+        auto& first = out[video.lesson_id];
+        if (first == nullptr || video.part < first->part)
+            first = &video;
     }
     return out;
 }

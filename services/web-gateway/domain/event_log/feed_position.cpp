@@ -6,27 +6,27 @@
 
 namespace coursegate::web_gateway {
 
-bool feed_cursor::existed_at_start(const feed_position& p) const
+bool feed_cursor::existed_at_start(const feed_position& position) const
 {
-    return p.xid < started_at && !std::binary_search(running.begin(), running.end(), p.xid);
+    return position.xid < started_at && !std::binary_search(running.begin(), running.end(), position.xid);
 }
 
-void feed_cursor::advance_to(const feed_position& p)
+void feed_cursor::advance_to(const feed_position& position)
 {
-    after = std::max(after, p);
+    after = std::max(after, position);
     if (after.xid >= started_at) {
         started_at = 0;
         running.clear();
     }
 }
 
-std::string to_string(const feed_cursor& p)
+std::string to_string(const feed_cursor& cursor)
 {
-    auto out = std::to_string(p.after.xid) + "." + std::to_string(p.after.seq);
-    if (p.started_at == 0)
+    auto out = std::to_string(cursor.after.xid) + "." + std::to_string(cursor.after.seq);
+    if (cursor.started_at == 0)
         return out;
-    out += "." + std::to_string(p.started_at);
-    for (const auto xid : p.running)
+    out += "." + std::to_string(cursor.started_at);
+    for (const auto xid : cursor.running)
         out += "." + std::to_string(xid);
     return out;
 }

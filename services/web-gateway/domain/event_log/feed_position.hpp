@@ -29,11 +29,11 @@ struct feed_cursor
     std::uint64_t started_at = 0;         // the first unassigned transaction id at the start; 0: no snapshot
     std::vector<std::uint64_t> running{}; // ids below it that were still running; ascending
 
-    bool existed_at_start(const feed_position& p) const;
-    void advance_to(const feed_position& p); // never moves back
+    bool existed_at_start(const feed_position& position) const;
+    void advance_to(const feed_position& position); // never moves back
 };
 
-std::string to_string(const feed_cursor& p);                   // "4711.22"; "4711.0.4720.4711.4715"
+std::string to_string(const feed_cursor& cursor);              // "4711.22"; "4711.0.4720.4711.4715"
 base::result<feed_cursor> parse_feed_cursor(std::string_view); // errc::malformed
 
 } // namespace coursegate::web_gateway

@@ -6,13 +6,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-double luminance(const color& c)
+double luminance(const color& rgb)
 {
     const auto linear = [](std::uint8_t value) {
         const double v = value / 255.0;
         return v <= 0.03928 ? v / 12.92 : std::pow((v + 0.055) / 1.055, 2.4);
     };
-    return 0.2126 * linear(c.red) + 0.7152 * linear(c.green) + 0.0722 * linear(c.blue);
+    return 0.2126 * linear(rgb.red) + 0.7152 * linear(rgb.green) + 0.0722 * linear(rgb.blue);
 }
 
 color mix_colors(const color& from, const color& to, double share)
@@ -53,11 +53,11 @@ std::optional<color> parse_color(std::string_view text)
     return color{parts[0], parts[1], parts[2]};
 }
 
-std::string to_string(const color& c)
+std::string to_string(const color& rgb)
 {
     constexpr std::string_view digits = "0123456789abcdef";
     std::string out = "#";
-    for (const auto value : {c.red, c.green, c.blue}) {
+    for (const auto value : {rgb.red, rgb.green, rgb.blue}) {
         out += digits[value / 16];
         out += digits[value % 16];
     }

@@ -19,7 +19,7 @@ struct color
 };
 
 std::optional<color> parse_color(std::string_view text); // "#1a56c4"
-std::string to_string(const color& c);
+std::string to_string(const color& rgb);
 
 // By WCAG 2: from 1 to 21. Text needs 4.5.
 double contrast_ratio(const color& one, const color& other);

@@ -124,9 +124,9 @@ int email_heading_score(std::string_view heading)
     return mentions({"mail", "мейл", "почт", "пошт"}) ? 2 : 1;
 }
 
-std::string_view column_field_name(student_column c)
+std::string_view column_field_name(student_column column)
 {
-    switch (c) {
+    switch (column) {
     case student_column::email:
         return "email";
     case student_column::last_name:

@@ -38,6 +38,6 @@ bool is_vague_identity_heading(std::string_view heading);
 int email_heading_score(std::string_view heading);
 
 // The column's field name in the API; "first_name" for a cell with both names.
-std::string_view column_field_name(student_column c);
+std::string_view column_field_name(student_column column);
 
 } // namespace coursegate::web_gateway

@@ -77,13 +77,13 @@ struct layout
 
 // The row that names the columns, or `no_index`. A title may stand above it, and students without an email below it,
 // so the row with the most recognised names wins, then the row with the most cells.
-std::size_t find_header_row(const input::table& t)
+std::size_t find_header_row(const input::table& table)
 {
     std::size_t out = no_index;
     std::pair<std::size_t, std::size_t> best;
     bool is_above_students = true;
-    for (std::size_t i = 0; i < std::min(header_search_rows, t.rows.size()); ++i) {
-        const auto& cells = t.rows[i].cells;
+    for (std::size_t i = 0; i < std::min(header_search_rows, table.rows.size()); ++i) {
+        const auto& cells = table.rows[i].cells;
         if (std::any_of(cells.begin(), cells.end(), contains_email)) {
             is_above_students = false;
             continue;
@@ -129,78 +129,83 @@ input::table_error ambiguous_email_error(
 
 // The column that most likely holds the students' emails; `no_index` if there are no emails. Throws if several are
 // equally likely, or if its heading names somebody else, such as a parent.
-std::size_t find_email_column(const input::table& t, std::size_t heading, std::size_t first_row)
+std::size_t find_email_column(const input::table& table, std::size_t heading, std::size_t first_row)
 {
     std::vector<std::size_t> emails;
-    for (std::size_t i = first_row; i < t.rows.size(); ++i) {
-        const auto& cells = t.rows[i].cells;
+    for (std::size_t i = first_row; i < table.rows.size(); ++i) {
+        const auto& cells = table.rows[i].cells;
         emails.resize(std::max(emails.size(), cells.size()));
-        for (std::size_t c = 0; c < cells.size(); ++c)
-            emails[c] += contains_email(cells[c]);
+        for (std::size_t column_index = 0; column_index < cells.size(); ++column_index)
+            emails[column_index] += contains_email(cells[column_index]);
     }
     const auto limit = emails.empty() ? 0 : *std::max_element(emails.begin(), emails.end());
     if (limit == 0)
         return no_index;
     int likeness = -1;
     std::vector<std::size_t> found;
-    for (std::size_t c = 0; c < emails.size(); ++c) {
-        if (2 * emails[c] < limit) // a column of remarks has an email now and then
+    for (std::size_t column_index = 0; column_index < emails.size(); ++column_index) {
+        if (2 * emails[column_index] < limit) // a column of remarks has an email now and then
             continue;
-        const int here = heading == no_index ? 0 : email_heading_score(t.rows[heading].cell(c));
+        const int here =
+            heading == no_index ? 0 : email_heading_score(table.rows[heading].cell(column_index));
         if (here > likeness)
             found.clear();
         if (here >= likeness)
-            found.push_back(c);
+            found.push_back(column_index);
         likeness = std::max(likeness, here);
     }
     if (found.size() > 1)
-        throw ambiguous_email_error(t.rows[heading == no_index ? first_row : heading], found);
+        throw ambiguous_email_error(table.rows[heading == no_index ? first_row : heading], found);
     if (heading != no_index && likeness == 0)
         throw input::table_error(
             {std::string(say(
                  "The addresses in the column “{column}” do not seem to be those of students. If they are, rename it to “Email”.")),
-                {{"column", truncate_heading(t.rows[heading].cell(found[0]))}}});
+                {{"column", truncate_heading(table.rows[heading].cell(found[0]))}}});
     return found[0];
 }
 
 // "Stepik" alone may head scores or check marks, so such a column must have links, and no bare number.
-bool has_only_stepik_links(const input::table& t, std::size_t first_row, std::size_t c)
+bool has_only_stepik_links(const input::table& table, std::size_t first_row, std::size_t column_index)
 {
-    const auto rows = std::span(t.rows).subspan(first_row);
-    return std::ranges::any_of(rows, [&](const auto& row) { return input::is_stepik_url(row.cell(c)); }) &&
-           std::ranges::none_of(
-               rows, [&](const auto& row) { return input::parse_integer(row.cell(c)).value.has_value(); });
+    const auto rows = std::span(table.rows).subspan(first_row);
+    return std::ranges::any_of(rows, [&](const auto& row) {
+        return input::is_stepik_url(row.cell(column_index));
+    }) && std::ranges::none_of(rows, [&](const auto& row) {
+        return input::parse_integer(row.cell(column_index)).value.has_value();
+    });
 }
 
-void map_header_columns(layout& l, const input::table& t, const input::table_row& heading)
+void map_header_columns(layout& table_layout, const input::table& table, const input::table_row& heading)
 {
     std::set<student_column> taken{student_column::none};
     for (const auto& name : heading.cells) {
-        const auto c = l.columns.size();
-        const bool has_stepik_ids =
-            (c == 0 && is_stepik_gradebook(heading.cells)) ||
-            (is_bare_stepik_heading(name) && has_only_stepik_links(t, l.first_row, c));
+        const auto column_index = table_layout.columns.size();
+        const bool has_stepik_ids = (column_index == 0 && is_stepik_gradebook(heading.cells)) ||
+                                    (is_bare_stepik_heading(name) &&
+                                        has_only_stepik_links(table, table_layout.first_row, column_index));
         const auto column =
             has_stepik_ids ? student_column::stepik_user_id : student_column_for_heading(name);
-        l.columns.push_back(taken.insert(column).second ? column : student_column::none);
+        table_layout.columns.push_back(taken.insert(column).second ? column : student_column::none);
     }
 }
 
 // Without a heading, a column of letters is taken for a name.
-void guess_name_columns(layout& l, const input::table& t)
+void guess_name_columns(layout& table_layout, const input::table& table)
 {
     std::size_t columns = 0;
-    for (const auto& row : t.rows)
+    for (const auto& row : table.rows)
         columns = std::max(columns, row.cells.size());
     columns = std::min(columns, max_guessed);
-    l.columns.resize(columns);
+    table_layout.columns.resize(columns);
     auto next = student_column::first_name;
-    for (std::size_t c = 0; c < columns && next != student_column::none; ++c) {
-        const bool is_name = std::all_of(t.rows.begin(), t.rows.end(), [&](const input::table_row& row) {
-            return row.cell(c).find_first_of("0123456789@\"()/:;,_+=") == std::string::npos;
-        });
+    for (std::size_t column_index = 0; column_index < columns && next != student_column::none; ++column_index)
+    {
+        const bool is_name =
+            std::all_of(table.rows.begin(), table.rows.end(), [&](const input::table_row& row) {
+                return row.cell(column_index).find_first_of("0123456789@\"()/:;,_+=") == std::string::npos;
+            });
         if (is_name) {
-            l.columns[c] = next;
+            table_layout.columns[column_index] = next;
             next = next == student_column::first_name ? student_column::last_name : student_column::none;
         }
     }
@@ -237,13 +242,14 @@ std::string parse_locale_cell(const std::string& cell)
 
 // "Язык" may mean Python, and "hash" a password's. Such a column is foreign if none of its cells has a
 // value that we know.
-bool is_unrelated_column(const input::table& t, std::size_t first_row, std::size_t c, student_column column)
+bool is_unrelated_column(
+    const input::table& table, std::size_t first_row, std::size_t column_index, student_column column)
 {
     if (column != student_column::locale && column != student_column::boom_code)
         return false;
     bool any = false;
-    for (std::size_t i = first_row; i < t.rows.size(); ++i) {
-        const auto& cell = t.rows[i].cell(c);
+    for (std::size_t i = first_row; i < table.rows.size(); ++i) {
+        const auto& cell = table.rows[i].cell(column_index);
         if (is_empty_placeholder(cell, column))
             continue;
         if (column == student_column::locale ? !parse_locale_cell(cell).empty()
@@ -254,44 +260,45 @@ bool is_unrelated_column(const input::table& t, std::size_t first_row, std::size
     return any;
 }
 
-input::table_error no_email_column_error(const layout& l)
+input::table_error no_email_column_error(const layout& table_layout)
 {
-    const bool has_stepik =
-        std::find(l.columns.begin(), l.columns.end(), student_column::stepik_user_id) != l.columns.end();
+    const bool has_stepik = std::find(table_layout.columns.begin(), table_layout.columns.end(),
+                                student_column::stepik_user_id) != table_layout.columns.end();
     return input::table_error({std::string(
         has_stepik ? say("The table has Stepik IDs but no email addresses. You do not need to import these "
                          "students: they can sign in with Stepik.")
                    : say("No column contains email addresses."))});
 }
 
-layout detect_layout(const input::table& t)
+layout detect_layout(const input::table& table)
 {
     layout out;
-    const auto heading = find_header_row(t);
+    const auto heading = find_header_row(table);
     if (heading != no_index) {
         out.first_row = heading + 1;
-        map_header_columns(out, t, t.rows[heading]);
+        map_header_columns(out, table, table.rows[heading]);
     }
     else
-        guess_name_columns(out, t);
+        guess_name_columns(out, table);
     if (std::find(out.columns.begin(), out.columns.end(), student_column::email) == out.columns.end()) {
-        const auto found = find_email_column(t, heading, out.first_row);
+        const auto found = find_email_column(table, heading, out.first_row);
         if (found == no_index)
             throw no_email_column_error(out);
         out.columns.resize(std::max(out.columns.size(), found + 1));
         out.columns[found] = student_column::email;
     }
-    for (std::size_t c = 0; c < out.columns.size(); ++c)
-        if (is_unrelated_column(t, out.first_row, c, out.columns[c]))
-            out.columns[c] = student_column::none;
-        else if (out.columns[c] != student_column::none)
-            out.used.emplace_back(c, out.columns[c]);
+    for (std::size_t column_index = 0; column_index < out.columns.size(); ++column_index)
+        if (is_unrelated_column(table, out.first_row, column_index, out.columns[column_index]))
+            out.columns[column_index] = student_column::none;
+        else if (out.columns[column_index] != student_column::none)
+            out.used.emplace_back(column_index, out.columns[column_index]);
     if (heading == no_index)
         return out;
-    const auto& names = t.rows[heading].cells;
-    for (std::size_t c = 0; c < names.size() && out.unused.size() < max_unused; ++c)
-        if (out.columns[c] == student_column::none && !names[c].empty())
-            out.unused.push_back(truncate_heading(names[c]));
+    const auto& names = table.rows[heading].cells;
+    for (std::size_t column_index = 0; column_index < names.size() && out.unused.size() < max_unused;
+        ++column_index)
+        if (out.columns[column_index] == student_column::none && !names[column_index].empty())
+            out.unused.push_back(truncate_heading(names[column_index]));
     out.is_named = out.columns.size() == names.size() && out.columns.back() != student_column::none;
     return out;
 }
@@ -312,13 +319,13 @@ void parse_full_name(new_user& params, const std::string& cell, bool is_surname_
         validate_line(is_surname_first && !is_one ? before : behind, "last_name", max_name_length);
 }
 
-void parse_cell(
-    student_row& r, student_column column, const std::string& cell, const std::vector<std::string>& countries)
+void parse_cell(student_row& student, student_column column, const std::string& cell,
+    const std::vector<std::string>& countries)
 {
-    auto& params = r.values;
+    auto& params = student.values;
     const std::string field(column_field_name(column));
     if (column == student_column::email)
-        r.email = cell.size() <= max_imported_email_length ? cell : std::string();
+        student.email = cell.size() <= max_imported_email_length ? cell : std::string();
     if (cell.empty()) {
         if (column == student_column::email)
             throw request_error(error_kind::invalid, slug::missing_field, "This field is required.", field);
@@ -361,7 +368,8 @@ void parse_cell(
 }
 
 // Reads every readable cell, so that the author recognises the row. Only the email address is required.
-student_row parse_row(const input::table_row& row, const layout& l, const std::vector<std::string>& countries)
+student_row parse_row(
+    const input::table_row& row, const layout& table_layout, const std::vector<std::string>& countries)
 {
     student_row out;
     out.line = row.line;
@@ -378,7 +386,7 @@ student_row parse_row(const input::table_row& row, const layout& l, const std::v
         }
     };
     std::string beside_email;
-    for (const auto& [i, column] : l.used) {
+    for (const auto& [i, column] : table_layout.used) {
         const auto& cell = row.cell(i);
         take(column, is_empty_placeholder(cell, column) ? std::string() : cell);
         if (column == student_column::email)
@@ -389,13 +397,13 @@ student_row parse_row(const input::table_row& row, const layout& l, const std::v
 }
 
 // For a row whose cells may be in the wrong columns. With several addresses, not even the student's is certain.
-void keep_only_email(student_row& r, const input::table_row& row)
+void keep_only_email(student_row& student, const input::table_row& row)
 {
-    auto& note = std::ranges::count_if(row.cells, contains_email) == 1 ? r.warning : r.error;
+    auto& note = std::ranges::count_if(row.cells, contains_email) == 1 ? student.warning : student.error;
     note = row_error{"line", std::string(slug::invalid_value)};
-    const auto email = r.values.email;
-    r.values = {};
-    r.values.email = email;
+    const auto email = student.values.email;
+    student.values = {};
+    student.values.email = email;
 }
 
 // Of two rows with one email address, the first wins. A family may share a phone, and the person who verifies it would
@@ -408,22 +416,22 @@ void flag_duplicates(std::vector<student_row>& rows)
     };
     std::set<std::string> emails, phones;
     std::map<std::int64_t, int> rows_by_stepik_id;
-    for (auto& r : rows) {
-        if (!r.error && !emails.insert(base::to_lower(r.values.email)).second)
-            r.error = duplicate("email");
-        if (!r.error && r.values.stepik_user_id)
-            ++rows_by_stepik_id[*r.values.stepik_user_id];
+    for (auto& student : rows) {
+        if (!student.error && !emails.insert(base::to_lower(student.values.email)).second)
+            student.error = duplicate("email");
+        if (!student.error && student.values.stepik_user_id)
+            ++rows_by_stepik_id[*student.values.stepik_user_id];
     }
-    for (auto& r : rows) {
-        if (r.error)
+    for (auto& student : rows) {
+        if (student.error)
             continue;
-        if (r.values.stepik_user_id && rows_by_stepik_id[*r.values.stepik_user_id] > 1) {
-            r.values.stepik_user_id.reset();
-            r.add_warning(duplicate("stepik_user_id"));
+        if (student.values.stepik_user_id && rows_by_stepik_id[*student.values.stepik_user_id] > 1) {
+            student.values.stepik_user_id.reset();
+            student.add_warning(duplicate("stepik_user_id"));
         }
-        if (r.values.phone && !phones.insert(*r.values.phone).second) {
-            r.values.phone.reset();
-            r.add_warning(duplicate("phone"));
+        if (student.values.phone && !phones.insert(*student.values.phone).second) {
+            student.values.phone.reset();
+            student.add_warning(duplicate("phone"));
         }
     }
 }
@@ -445,30 +453,33 @@ student_table parse_student_table(std::string_view bytes, const std::vector<std:
     student_table out;
     out.encoding = table.encoding;
     out.separator = table.separator;
-    auto l = detect_layout(table);
-    out.unused = std::move(l.unused);
-    for (const auto& [index, column] : l.used) {
-        const auto heading = l.first_row == 0 ? std::string() : table.rows[l.first_row - 1].cell(index);
+    auto table_layout = detect_layout(table);
+    out.unused = std::move(table_layout.unused);
+    for (const auto& [index, column] : table_layout.used) {
+        const auto heading =
+            table_layout.first_row == 0 ? std::string() : table.rows[table_layout.first_row - 1].cell(index);
         out.used_headings.push_back(heading.empty() || input::has_invalid_bytes(heading)
                                         ? std::to_string(index + 1)
                                         : truncate_heading(heading));
         out.used_fields.emplace_back(column_field_name(column));
     }
-    const auto first = table.rows.begin() + static_cast<std::ptrdiff_t>(l.first_row);
+    const auto first = table.rows.begin() + static_cast<std::ptrdiff_t>(table_layout.first_row);
     // A column may have no name. But if only some rows have more cells than there are names, a separator is
     // inside a cell, and the rest of that row is in the wrong columns.
-    const auto is_wide = [&](const input::table_row& row) { return row.cells.size() > l.columns.size(); };
+    const auto is_wide = [&](const input::table_row& row) {
+        return row.cells.size() > table_layout.columns.size();
+    };
     const auto wide = static_cast<std::size_t>(std::count_if(first, table.rows.end(), is_wide));
-    const bool is_torn = l.is_named && 2 * wide < table.rows.size() - l.first_row;
+    const bool is_torn = table_layout.is_named && 2 * wide < table.rows.size() - table_layout.first_row;
     // Row numbers and checkboxes may continue below the last student.
     const auto is_empty = [&](const input::table_row& row) {
-        return std::all_of(l.used.begin(), l.used.end(),
+        return std::all_of(table_layout.used.begin(), table_layout.used.end(),
             [&](const auto& column) { return is_empty_placeholder(row.cell(column.first), column.second); });
     };
     for (auto row = first; row != table.rows.end(); ++row) {
         if (is_empty(*row))
             continue;
-        out.rows.push_back(parse_row(*row, l, countries));
+        out.rows.push_back(parse_row(*row, table_layout, countries));
         if (is_torn && is_wide(*row) && !out.rows.back().error)
             keep_only_email(out.rows.back(), *row);
     }

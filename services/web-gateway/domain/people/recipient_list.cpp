@@ -108,13 +108,13 @@ named_address parse_named_address(const std::string& cell)
     return {text.substr(begin, end - begin), std::string(base::trimmed(name, " -:()\"'"))};
 }
 
-void expand_recipient_list(input::table& t, std::size_t limit)
+void expand_recipient_list(input::table& table, std::size_t limit)
 {
     bool has_only_addresses = true;
     bool has_names = false;
     std::size_t addresses = 0;
-    for (const auto& row : t.rows) {
-        const auto line = join_cells(row, t.separator);
+    for (const auto& row : table.rows) {
+        const auto line = join_cells(row, table.separator);
         if (!has_at_sign(line))
             return;
         has_only_addresses =
@@ -122,17 +122,17 @@ void expand_recipient_list(input::table& t, std::size_t limit)
         has_names = has_names || line.find('<') != line.npos;
         addresses += static_cast<std::size_t>(std::count(line.begin(), line.end(), '@'));
     }
-    if (addresses <= t.rows.size() || !(has_only_addresses || has_names))
+    if (addresses <= table.rows.size() || !(has_only_addresses || has_names))
         return;
     std::vector<input::table_row> out;
-    for (const auto& row : t.rows) {
-        const auto people = split_recipients(join_cells(row, t.separator));
+    for (const auto& row : table.rows) {
+        const auto people = split_recipients(join_cells(row, table.separator));
         if (people.empty() || out.size() + people.size() > limit)
             return;
         for (const auto& person : people)
             out.push_back({static_cast<int>(out.size()) + 1, split_recipient(person)});
     }
-    t.rows = std::move(out);
+    table.rows = std::move(out);
 }
 
 } // namespace coursegate::web_gateway

@@ -11,7 +11,7 @@ namespace coursegate::web_gateway {
 
 // Turns such a list into a table of email, first name and last name, with one line per person. A real table stays
 // unchanged, and so does a list of more than `limit` people.
-void expand_recipient_list(input::table& t, std::size_t limit);
+void expand_recipient_list(input::table& table, std::size_t limit);
 
 // "1. Анна Белл — anna@example.org"
 struct named_address

@@ -19,9 +19,9 @@ request_error invalid_permissions_error(std::string_view sentence)
 
 } // namespace
 
-bool is_seller_permission(right r)
+bool is_seller_permission(right permission)
 {
-    return r == right::sales || r == right::refunds || r == right::large_codes;
+    return permission == right::sales || permission == right::refunds || permission == right::large_codes;
 }
 
 std::set<right> parse_permissions(const std::vector<std::string>& names)

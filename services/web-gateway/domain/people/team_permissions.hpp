@@ -15,7 +15,7 @@ inline constexpr int max_team_members = 50;     // of a course
 inline constexpr int max_team_invitations = 20; // of a course, open at the same time
 
 // `sales` and its sub-permissions, which apply to all courses of the seller who granted them.
-bool is_seller_permission(right r);
+bool is_seller_permission(right permission);
 
 // Throws `request_error` naming "rights" for an empty list, an unknown permission, or a sub-permission without its
 // parent.

@@ -13,13 +13,14 @@ std::chrono::seconds time_until_expiry(base::time_point failure, base::time_poin
 
 } // namespace
 
-std::optional<std::chrono::seconds> lockout_remaining(const recent_failures& f, base::time_point now)
+std::optional<std::chrono::seconds> lockout_remaining(const recent_failures& failures, base::time_point now)
 {
-    if (f.of_account < max_failures_per_account || !f.account_blocked_by)
+    if (failures.of_account < max_failures_per_account || !failures.account_blocked_by)
         return std::nullopt;
-    if (f.of_source && *f.of_source < emails_reserved_per_source && f.of_account < max_emails_per_account)
+    if (failures.of_source && *failures.of_source < emails_reserved_per_source &&
+        failures.of_account < max_emails_per_account)
         return std::nullopt;
-    return time_until_expiry(*f.account_blocked_by, now);
+    return time_until_expiry(*failures.account_blocked_by, now);
 }
 
 } // namespace coursegate::web_gateway

@@ -30,6 +30,6 @@ struct recent_failures
 };
 
 // How long the account is blocked, at least one whole second; nothing if an attempt is allowed.
-std::optional<std::chrono::seconds> lockout_remaining(const recent_failures& f, base::time_point now);
+std::optional<std::chrono::seconds> lockout_remaining(const recent_failures& failures, base::time_point now);
 
 } // namespace coursegate::web_gateway

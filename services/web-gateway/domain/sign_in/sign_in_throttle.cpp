@@ -42,10 +42,11 @@ clock::duration sign_in_throttle::reserve_slot(
             slot = std::max(slot, at->second.next[has_failed]);
     if (slot - now > max_delay)
         return slot - now;
-    for (const auto& n : from)
-        if (const auto at = networks_.find(n.name); at != networks_.end()) {
-            const auto failures = decayed_failures(at->second.failures, now - at->second.counted_at, n.free);
-            at->second.next[has_failed] = slot + attempt_interval(failures, n.free, has_failed);
+    for (const auto& network : from)
+        if (const auto at = networks_.find(network.name); at != networks_.end()) {
+            const auto failures =
+                decayed_failures(at->second.failures, now - at->second.counted_at, network.free);
+            at->second.next[has_failed] = slot + attempt_interval(failures, network.free, has_failed);
         }
     return slot - now;
 }

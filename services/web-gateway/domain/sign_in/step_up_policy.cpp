@@ -7,28 +7,30 @@ bool is_telegram_sign_in(std::string_view signed_in_by)
     return signed_in_by == "telegram" || signed_in_by == "bot_link" || signed_in_by == "mini_app";
 }
 
-auth_challenge challenge_for_page(const auth_state& p)
+auth_challenge challenge_for_page(const auth_state& auth)
 {
-    return p.has_factor && !p.second_factor_verified_at ? auth_challenge::second_factor_code
-                                                        : auth_challenge::none;
+    return auth.has_factor && !auth.second_factor_verified_at ? auth_challenge::second_factor_code
+                                                              : auth_challenge::none;
 }
 
-auth_challenge challenge_for_admin_area(const auth_state& p, bool is_admin)
+auth_challenge challenge_for_admin_area(const auth_state& auth, bool is_admin)
 {
-    if (p.second_factor_verified_at && p.now - *p.second_factor_verified_at < second_factor_ttl)
+    if (auth.second_factor_verified_at && auth.now - *auth.second_factor_verified_at < second_factor_ttl)
         return auth_challenge::none;
-    if (p.has_factor)
+    if (auth.has_factor)
         return auth_challenge::second_factor_code;
     if (is_admin)
         return auth_challenge::second_factor_setup;
-    return is_telegram_sign_in(p.signed_in_by) ? auth_challenge::other_method : auth_challenge::none;
+    return is_telegram_sign_in(auth.signed_in_by) ? auth_challenge::other_method : auth_challenge::none;
 }
 
-auth_challenge challenge_for_security_change(const auth_state& p, bool is_staff)
+auth_challenge challenge_for_security_change(const auth_state& auth, bool is_staff)
 {
-    if (is_staff && !p.second_factor_verified_at && !p.has_factor && is_telegram_sign_in(p.signed_in_by))
+    if (is_staff && !auth.second_factor_verified_at && !auth.has_factor &&
+        is_telegram_sign_in(auth.signed_in_by))
         return auth_challenge::other_method;
-    return p.now - p.signed_in_at < fresh_sign_in_window ? challenge_for_page(p) : auth_challenge::sign_in;
+    return auth.now - auth.signed_in_at < fresh_sign_in_window ? challenge_for_page(auth)
+                                                               : auth_challenge::sign_in;
 }
 
 } // namespace coursegate::web_gateway

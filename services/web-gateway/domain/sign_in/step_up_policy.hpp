@@ -28,9 +28,9 @@ enum class auth_challenge
 // token, can sign in that way.
 bool is_telegram_sign_in(std::string_view signed_in_by);
 
-auth_challenge challenge_for_page(const auth_state& p);
+auth_challenge challenge_for_page(const auth_state& auth);
 // An admin needs a second factor. Other staff need one if they signed in through Telegram alone.
-auth_challenge challenge_for_admin_area(const auth_state& p, bool is_admin);
-auth_challenge challenge_for_security_change(const auth_state& p, bool is_staff);
+auth_challenge challenge_for_admin_area(const auth_state& auth, bool is_admin);
+auth_challenge challenge_for_security_change(const auth_state& auth, bool is_staff);
 
 } // namespace coursegate::web_gateway

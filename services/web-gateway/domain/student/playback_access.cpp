@@ -9,7 +9,7 @@ const media_part* watchable_part(const access_trail& trail, int part)
     if (!trail.current_verdict.open && stage_of(trail) != stage::open)
         return nullptr;
     const auto found = std::find_if(
-        trail.media.begin(), trail.media.end(), [&](const media_part& m) { return m.part == part; });
+        trail.media.begin(), trail.media.end(), [&](const media_part& video) { return video.part == part; });
     return found == trail.media.end() || playing_grant(trail, *found) == nullptr ? nullptr : &*found;
 }
 

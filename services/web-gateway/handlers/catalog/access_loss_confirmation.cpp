@@ -26,9 +26,9 @@ int read_confirmed_loss(site::form& sent)
 }
 
 http::response confirm_access_loss(gateway& app, const http::request& request, const visitor& who,
-    const course& c, const site::form& sent, const access_loss_question& question)
+    const course& course, const site::form& sent, const access_loss_question& question)
 {
-    auto data = course_header_json(app, c, "confirmation", who);
+    auto data = course_header_json(app, course, "confirmation", who);
     data.update({{"heading", question.heading}, {"sentence", question.sentence}, {"button", question.button},
         {"back_path", question.back_path}, {"target", request.path}});
     auto repeated = sent.all();

@@ -26,6 +26,6 @@ int read_confirmed_loss(site::form& sent);
 
 // The page repeats all fields of `sent`, so none may be a secret.
 http::response confirm_access_loss(gateway& app, const http::request& request, const visitor& who,
-    const course& c, const site::form& sent, const access_loss_question& question);
+    const course& course, const site::form& sent, const access_loss_question& question);
 
 } // namespace coursegate::web_gateway

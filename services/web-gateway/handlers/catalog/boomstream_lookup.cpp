@@ -30,7 +30,7 @@ bool is_suitable(const std::string& code, const subscription_view& listed, const
                                     (listed.kind != "group" || listed.videos->size() == 1)));
 }
 
-project_videos available_project_videos(const project_view& project, const media_view& v)
+project_videos available_project_videos(const project_view& project, const media_view& catalog_view)
 {
     videos_by_subscription all;
     project_videos out;
@@ -38,13 +38,13 @@ project_videos available_project_videos(const project_view& project, const media
     for (const auto& [code, view] : project.subscriptions) {
         if (view.error && !out.problem)
             out.problem = view.error;
-        if (!is_suitable(code, view, v.course))
+        if (!is_suitable(code, view, catalog_view.course))
             continue;
         auto& own = all[code];
         for (const auto& video : *view.videos)
             own.push_back({video.code, video.title, code});
     }
-    out.videos = list_available_videos(all, v.media.default_subscription);
+    out.videos = list_available_videos(all, catalog_view.media.default_subscription);
     if (!out.videos.empty())
         out.problem.reset();
     return out;
@@ -52,10 +52,10 @@ project_videos available_project_videos(const project_view& project, const media
 
 // Whether the search can stop. The course's default subscription is enough if it has videos that match
 // lessons; otherwise the project's other subscriptions are listed, too.
-bool can_stop_search(const project_view& project, const media_view& v)
+bool can_stop_search(const project_view& project, const media_view& view)
 {
-    const auto& media = v.media;
-    const auto found = available_project_videos(project, v);
+    const auto& media = view.media;
+    const auto found = available_project_videos(project, view);
     if (found.problem == credential_problem::wrong_api_key ||
         found.problem == credential_problem::boomstream_unavailable)
         return true;
@@ -67,89 +67,90 @@ bool can_stop_search(const project_view& project, const media_view& v)
 
 } // namespace
 
-std::string_view subscription_lookup::video_problem(const media_catalog& media, const media_part& m) const
+std::string_view subscription_lookup::video_problem(const media_catalog& media, const media_part& video) const
 {
-    const auto& code = subscription_of(media, m);
+    const auto& code = subscription_of(media, video);
     const auto found = subscriptions.find(code.value_or(""));
     if (found == subscriptions.end())
         return {};
     if (found->second.error)
         return problem_message(*found->second.error);
-    return lacks(media, m) ? say("Video not found in this Boomstream subscription.") : std::string_view();
+    return lacks(media, video) ? say("Video not found in this Boomstream subscription.") : std::string_view();
 }
 
-bool subscription_lookup::lacks(const media_catalog& media, const media_part& m) const
+bool subscription_lookup::lacks(const media_catalog& media, const media_part& video) const
 {
-    const auto found = subscriptions.find(subscription_of(media, m).value_or(""));
+    const auto found = subscriptions.find(subscription_of(media, video).value_or(""));
     return found != subscriptions.end() && found->second.videos &&
-           std::ranges::count(*found->second.videos, m.boom_media, &boomstream_video::code) == 0;
+           std::ranges::count(*found->second.videos, video.boom_media, &boomstream_video::code) == 0;
 }
 
 async::task<subscription_lookup> fetch_used_subscriptions(
-    gateway& app, const media_view& v, const std::vector<media_part>& rows)
+    gateway& app, const media_view& view, const std::vector<media_part>& rows)
 {
     subscription_lookup out;
-    if (v.api_key)
+    if (view.api_key)
         out.subscriptions =
-            co_await fetch_subscriptions(app.checks, *v.api_key, subscriptions_of(v.media, rows));
+            co_await fetch_subscriptions(app.checks, *view.api_key, subscriptions_of(view.media, rows));
     co_return out;
 }
 
-async::task<subscription_lookup> fetch_all_subscriptions(gateway& app, const media_view& v)
+async::task<subscription_lookup> fetch_all_subscriptions(gateway& app, const media_view& view)
 {
     subscription_lookup out;
-    auto wanted = subscriptions_of(v.media, v.media.existing);
-    if (v.media.default_subscription)
-        wanted.insert(*v.media.default_subscription);
-    if (v.api_key)
-        out.subscriptions = co_await fetch_subscriptions(app.checks, *v.api_key, std::move(wanted));
+    auto wanted = subscriptions_of(view.media, view.media.existing);
+    if (view.media.default_subscription)
+        wanted.insert(*view.media.default_subscription);
+    if (view.api_key)
+        out.subscriptions = co_await fetch_subscriptions(app.checks, *view.api_key, std::move(wanted));
     co_return out;
 }
 
 async::task<std::map<std::string, std::optional<std::string>>> find_video_subscriptions(
-    gateway& app, const media_view& v, const std::map<int, std::string>& codes)
+    gateway& app, const media_view& catalog_view, const std::map<int, std::string>& codes)
 {
     std::set<std::string> wanted;
     for (const auto& [part, code] : codes)
         if (!code.empty())
             wanted.insert(code);
-    for (const auto& m : v.media.existing)
+    for (const auto& m : catalog_view.media.existing)
         wanted.erase(m.boom_media);
     std::map<std::string, std::optional<std::string>> out;
-    if (wanted.empty() || !v.api_key)
+    if (wanted.empty() || !catalog_view.api_key)
         co_return out;
     const auto note = [&](const project_view& project) {
         for (const auto& [subscription, view] : project.subscriptions)
-            for (const auto& video :
-                is_suitable(subscription, view, v.course) ? *view.videos : std::vector<boomstream_video>())
+            for (const auto& video : is_suitable(subscription, view, catalog_view.course)
+                                         ? *view.videos
+                                         : std::vector<boomstream_video>())
                 if (wanted.contains(video.code) &&
-                    (subscription == v.media.default_subscription || !out.contains(video.code)))
-                    out[video.code] = subscription == v.media.default_subscription
+                    (subscription == catalog_view.media.default_subscription || !out.contains(video.code)))
+                    out[video.code] = subscription == catalog_view.media.default_subscription
                                           ? std::nullopt
                                           : std::optional(subscription);
         return out.size() == wanted.size();
     };
     const std::function<bool(const project_view&)> enough = note;
-    const auto project =
-        co_await fetch_project_subscriptions(app.checks, *v.api_key, v.media.default_subscription, enough);
+    const auto project = co_await fetch_project_subscriptions(
+        app.checks, *catalog_view.api_key, catalog_view.media.default_subscription, enough);
     note(project);
     co_return out;
 }
 
-async::task<project_videos> fetch_project_videos(gateway& app, const media_view& v)
+async::task<project_videos> fetch_project_videos(gateway& app, const media_view& view)
 {
     project_videos out;
-    if (!v.api_key)
+    if (!view.api_key)
         co_return out;
     const std::function<bool(const project_view&)> enough = [&](const project_view& project) {
-        return can_stop_search(project, v);
+        return can_stop_search(project, view);
     };
     using namespace boost::asio::experimental::awaitable_operators;
     const auto found = co_await (
-        fetch_project_subscriptions(app.checks, *v.api_key, v.media.default_subscription, enough) &&
-        app.checks.boomstream.list_files(*v.api_key, std::chrono::steady_clock::now() + lookup_timeout));
+        fetch_project_subscriptions(app.checks, *view.api_key, view.media.default_subscription, enough) &&
+        app.checks.boomstream.list_files(*view.api_key, std::chrono::steady_clock::now() + lookup_timeout));
     const auto& [project, files] = found;
-    out = available_project_videos(project, v);
+    out = available_project_videos(project, view);
     std::set<std::string> offered;
     for (const auto& video : out.videos)
         offered.insert(video.code);

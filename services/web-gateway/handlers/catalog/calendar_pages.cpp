@@ -104,38 +104,38 @@ calendar_change validate_calendar_input(const calendar_input& entered, const vis
     return out;
 }
 
-nlohmann::json calendar_page_json(
-    gateway& app, const visitor& who, const calendar_view& v, const calendar_input& entered, bool links_dates)
+nlohmann::json calendar_page_json(gateway& app, const visitor& who, const calendar_view& view,
+    const calendar_input& entered, bool links_dates)
 {
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
-    data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
+    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
     data["place"] = entered.scope_key;
     data["not_before"] = entered.not_before;
     data["every_days"] = entered.every_days;
     data["reason"] = entered.reason;
-    data["has_dates"] = !v.dates.empty();
-    for (const auto& date : v.dates) {
-        nlohmann::json one{{"dated", scope_label(tr, v.media, date.scope, date.scope_id)},
+    data["has_dates"] = !view.dates.empty();
+    for (const auto& date : view.dates) {
+        nlohmann::json one{{"dated", scope_label(tr, view.media, date.scope, date.scope_id)},
             {"date", tr.with_full_dates().format_event_time(date.not_before)},
-            {"is_past", std::ranges::count(v.past_dates, date) > 0}};
+            {"is_past", std::ranges::count(view.past_dates, date) > 0}};
         if (links_dates)
-            one["edit_path"] = path_of_course(v.course.id) + "/calendar?place=" + date.scope + ":" +
+            one["edit_path"] = path_of_course(view.course.id) + "/calendar?place=" + date.scope + ":" +
                                std::to_string(date.scope_id);
         data["dates"].push_back(std::move(one));
     }
     return data;
 }
 
-http::response render_calendar_form(gateway& app, const visitor& who, const calendar_view& v,
+http::response render_calendar_form(gateway& app, const visitor& who, const calendar_view& view,
     const calendar_input& entered, const std::string& wrong)
 {
     const page_translator tr(app.pages, who);
-    auto data = calendar_page_json(app, who, v, entered, true);
+    auto data = calendar_page_json(app, who, view, entered, true);
     data["wrong"] = wrong;
-    data["where"] = scope_label(tr, v.media, entered.scope, entered.scope_id);
+    data["where"] = scope_label(tr, view.media, entered.scope, entered.scope_id);
     data["is_course"] = entered.scope == "course";
-    data["can_shift"] = entered.scope == "course" && first_module_date(v.dates, v.media.structure);
+    data["can_shift"] = entered.scope == "course" && first_module_date(view.dates, view.media.structure);
     data["can_repeat"] = entered.scope != "lesson";
     data["zone"] = site::format_time_zone(tr, time_zone_of_author(who), tr.now());
     return render_admin_page(
@@ -143,15 +143,16 @@ http::response render_calendar_form(gateway& app, const visitor& who, const cale
 }
 
 http::response render_calendar_impact(
-    gateway& app, const visitor& who, const calendar_view& v, const calendar_input& entered)
+    gateway& app, const visitor& who, const calendar_view& view, const calendar_input& entered)
 {
-    auto data = calendar_page_json(app, who, v, entered, false);
+    auto data = calendar_page_json(app, who, view, entered, false);
     data["outlasts_access"] = std::ranges::any_of(
-        v.dates, [&](const unlock_date_entry& date) { return v.course.has_ended(date.not_before); });
-    data["has_past_dates"] = !v.past_dates.empty();
+        view.dates, [&](const unlock_date_entry& date) { return view.course.has_ended(date.not_before); });
+    data["has_past_dates"] = !view.past_dates.empty();
     const page_translator tr(app.pages, who);
-    add_lock_offer(data, tr, who, v.course.id, v.gains);
-    add_impact_data(data, tr, v.media, v.gains, v.links, visible_names_limit(who, v.course.id) > 0);
+    add_lock_offer(data, tr, who, view.course.id, view.gains);
+    add_impact_data(
+        data, tr, view.media, view.gains, view.links, visible_names_limit(who, view.course.id) > 0);
     return render_admin_page(app, who, courses_path, "calendar_impact", std::move(data));
 }
 
@@ -177,18 +178,18 @@ async::task<http::response> course_calendar_page(gateway& app, http::request& re
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v =
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
     calendar_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
-    const auto* date = find_unlock_date(v.dates, current.scope, current.scope_id);
-    const auto first = first_module_date(v.dates, v.media.structure);
+    const auto* date = find_unlock_date(view.dates, current.scope, current.scope_id);
+    const auto first = first_module_date(view.dates, view.media.structure);
     if (current.scope == "course" && first)
         date = &*first;
     else if (current.scope == "course")
         current.every_days = "7";
     if (date != nullptr)
         current.not_before = site::to_time_input(date->not_before, time_zone_of_author(who)).local;
-    co_return render_calendar_form(app, who, v, current, "");
+    co_return render_calendar_form(app, who, view, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the dates
@@ -197,22 +198,22 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request);
-    const bool saves = f.text("step") == "save";
-    const bool locks = read_lock_option(f, who, id);
-    calendar_input entered{parse_rule_scope(f.text("place"), id)};
-    entered.not_before = f.text("not_before");
-    entered.every_days = f.text_or("every_days", "");
-    entered.reason = f.text_or("reason", "");
-    f.reject_unread_fields();
-    calendar_view v;
+    auto submitted = submitted_form(request);
+    const bool saves = submitted.text("step") == "save";
+    const bool locks = read_lock_option(submitted, who, id);
+    calendar_input entered{parse_rule_scope(submitted.text("place"), id)};
+    entered.not_before = submitted.text("not_before");
+    entered.every_days = submitted.text_or("every_days", "");
+    entered.reason = submitted.text_or("reason", "");
+    submitted.reject_unread_fields();
+    calendar_view view;
     auto work = [&]() -> async::task<void> {
         const auto change = validate_calendar_input(entered, who);
         auto by = who.as_actor(request);
         if (const auto why = validate_line(entered.reason, "reason", 500); !why.empty())
             by.why = why;
         if (saves)
-            v = co_await app.db.transact([&](db::transaction& tx) {
+            view = co_await app.db.transact([&](db::transaction& tx) {
                 if (locks) {
                     lock_course(tx, id);
                     lock_lessons(tx, by, id, preview_calendar_change(tx, who, false, id, change).gains);
@@ -220,17 +221,18 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
                 return save_calendar_change(tx, by, id, change);
             });
         else
-            v = co_await app.db.snapshot([&](db::transaction& tx) {
+            view = co_await app.db.snapshot([&](db::transaction& tx) {
                 return preview_calendar_change(tx, who, rights_of(who).sees_all, id, change);
             });
     };
     const auto wrong = co_await catch_form_error_text(app.pages, who, work());
     if (wrong.empty() && saves)
-        co_return http::response::redirect(path_of_rule_scope(id, v.media, entered, "dates"));
+        co_return http::response::redirect(path_of_rule_scope(id, view.media, entered, "dates"));
     if (wrong.empty())
-        co_return render_calendar_impact(app, who, v, entered);
-    v = co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
-    co_return render_calendar_form(app, who, v, entered, wrong);
+        co_return render_calendar_impact(app, who, view, entered);
+    view =
+        co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
+    co_return render_calendar_form(app, who, view, entered, wrong);
 }
 
 async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call)
@@ -272,11 +274,11 @@ async::task<http::response> unlock_date_preview_route(gateway& app, api_call& ca
     query.reject_unread_fields();
     require_can_edit(call.staff.rights, id, "course_id"); // the response names people
     change.scope_id = validate_scope(id, change.scope, scope_id);
-    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         return preview_calendar_change(tx, call.who, call.staff.rights.sees_all, id, change);
     });
-    auto out = impact_json(v.gains, v.links);
-    out["dates"] = unlock_dates_json(v.dates);
+    auto out = impact_json(view.gains, view.links);
+    out["dates"] = unlock_dates_json(view.dates);
     co_return http::response::json(200, out);
 }
 

@@ -49,20 +49,20 @@ struct credentials_input
 
 credentials_input parse_credentials_form(const http::request& request)
 {
-    auto f = submitted_form(request);
+    auto submitted = submitted_form(request);
     credentials_input out;
-    out.course_id = f.id("course");
-    out.client_id = f.text("client_id");
-    out.client_secret = f.text("client_secret");
-    out.api_key = f.text("api_key");
-    out.subscription = f.text("subscription");
-    out.save_anyway = f.text_or("sure", "") == "on";
-    if (!f.text_or("copy_from", "").empty())
-        out.copy_from = f.id("copy_from");
-    out.may_drop_paywall = f.text_or("copy_without_paywall", "") == "on";
-    out.first_unlock_date = f.text_or("first_unlock_date", "");
-    out.consents_to_test = f.text_or("test_connection", "") == "on";
-    f.reject_unread_fields();
+    out.course_id = submitted.id("course");
+    out.client_id = submitted.text("client_id");
+    out.client_secret = submitted.text("client_secret");
+    out.api_key = submitted.text("api_key");
+    out.subscription = submitted.text("subscription");
+    out.save_anyway = submitted.text_or("sure", "") == "on";
+    if (!submitted.text_or("copy_from", "").empty())
+        out.copy_from = submitted.id("copy_from");
+    out.may_drop_paywall = submitted.text_or("copy_without_paywall", "") == "on";
+    out.first_unlock_date = submitted.text_or("first_unlock_date", "");
+    out.consents_to_test = submitted.text_or("test_connection", "") == "on";
+    submitted.reject_unread_fields();
     return out;
 }
 
@@ -216,10 +216,10 @@ async::task<stored_connection> load_visible_connection(
             out.key_holders = list_key_holders(tx, who.user_id, course_id);
         std::vector<std::int64_t> source_ids;
         if (!out.course)
-            for (auto& c : list_courses(tx))
-                if (rights_of(who).can_edit(c.id)) {
-                    source_ids.push_back(c.id);
-                    out.copy_sources.push_back(std::move(c));
+            for (auto& course : list_courses(tx))
+                if (rights_of(who).can_edit(course.id)) {
+                    source_ids.push_back(course.id);
+                    out.copy_sources.push_back(std::move(course));
                 }
         out.has_paywalled_source = has_paywalled_course(tx, source_ids);
         out.has_dated_source = has_dated_course(tx, source_ids);

@@ -20,18 +20,19 @@ nlohmann::json group_results_by_verdict(const page_translator& tr, const probe::
 {
     using probe::verdict;
     auto out = nlohmann::json::object();
-    for (const auto& [v, heading] : {std::pair{verdict::fails, say("Failed checks")},
+    for (const auto& [group_verdict, heading] : {std::pair{verdict::fails, say("Failed checks")},
              {verdict::interrupted, say("Not tested, because the test was interrupted")},
              {verdict::holds, say("Passed checks")}, {verdict::not_tested, say("Not tested")}})
     {
         auto lines = nlohmann::json::array();
-        for (const auto& a : probe::assumptions())
-            if (summary.verdict_of(a.id) == v)
-                lines.push_back(
-                    {{"claim", tr.text(a.claim)}, {"advice", v == verdict::fails ? tr.text(a.advice) : ""}});
+        for (const auto& assumption : probe::assumptions())
+            if (summary.verdict_of(assumption.id) == group_verdict)
+                lines.push_back({{"claim", tr.text(assumption.claim)},
+                    {"advice", group_verdict == verdict::fails ? tr.text(assumption.advice) : ""}});
         if (!lines.empty())
-            out[v == verdict::fails ? "failed" : "others"].push_back(
-                {{"heading", tr.text(heading)}, {"lines", lines}, {"is_untested", v == verdict::not_tested}});
+            out[group_verdict == verdict::fails ? "failed" : "others"].push_back(
+                {{"heading", tr.text(heading)}, {"lines", lines},
+                    {"is_untested", group_verdict == verdict::not_tested}});
     }
     return out;
 }
@@ -55,14 +56,14 @@ async::task<http::response> render_probe(gateway& app, const visitor& who, std::
     probe_status status;
     course_summary summary;
     player_status player{};
-    const auto c = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto course = co_await app.db.snapshot([&](db::transaction& tx) {
         summary = load_course_summary(tx, id);
         status = probe_status_of(tx, id);
         player = load_player_status(tx, id);
         return require_course(tx, id, "course");
     });
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, c, summary, "settings", who);
+    auto data = course_header_json(app, course, summary, "settings", who);
     data["wrong"] = wrong;
     data["sentence"] = probe_status_text(tr, status);
     data["may_start"] = !status.is_running && rights_of(who, right::owner).can_edit(id);
@@ -89,15 +90,15 @@ std::string probe_status_text(const page_translator& tr, const probe_status& sta
         return tr.text(say("The connection test is running. It takes about a minute."));
     if (!status.finished_at)
         return tr.text(say("The connection to Stepik and Boomstream has not been tested yet"));
-    const auto& s = status.summary;
-    if (status.awaits_videos && s.is_good() && !s.is_passed())
+    const auto& summary = status.summary;
+    if (status.awaits_videos && summary.is_good() && !summary.is_passed())
         return tr.text(say("The keys work. We will test playback once two videos of the course are ready."));
     auto text = say("Connection test on {day}: passed");
-    if (!s.blockers().empty())
+    if (!summary.blockers().empty())
         text = say("Connection test on {day}: failed");
-    else if (!s.is_passed())
+    else if (!summary.is_passed())
         text = say("Connection test on {day}: incomplete");
-    else if (s.count(probe::verdict::fails) > 0)
+    else if (summary.count(probe::verdict::fails) > 0)
         text = say("Connection test on {day}: passed with warnings");
     return tr.text(text, {{"day", tr.format_day(*status.finished_at)}});
 }

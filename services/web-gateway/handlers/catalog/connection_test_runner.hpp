@@ -21,7 +21,7 @@ public:
 private:
     async::task<std::chrono::microseconds> run_next_probe();
 
-    gateway& g_;
+    gateway& app_;
     probe::settings common_;
     async::loop loop_;
 };

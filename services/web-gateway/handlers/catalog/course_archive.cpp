@@ -19,12 +19,12 @@ async::task<http::response> archive_course_form(gateway& app, http::request& req
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request);
-    const auto action = site::validate_one_of(f.text("action"), "action", {"archive", "restore"});
+    auto submitted = submitted_form(request);
+    const auto action = site::validate_one_of(submitted.text("action"), "action", {"archive", "restore"});
     const bool is_archived = action == "archive";
     const auto confirmed =
-        validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
-    f.reject_unread_fields();
+        validate_number(submitted.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     const bool is_done = co_await app.db.transact([&](db::transaction& tx) {
         if (is_archived && count_ending_subscriptions(tx, id) > confirmed)

@@ -22,14 +22,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-nlohmann::json course_list_item(const page_translator& tr, const course& c, const course_summary& summary,
-    const std::optional<course_health>& reading, const std::optional<provider_health>& provider,
-    bool has_fault)
+nlohmann::json course_list_item(const page_translator& tr, const course& course,
+    const course_summary& summary, const std::optional<course_health>& reading,
+    const std::optional<provider_health>& provider, bool has_fault)
 {
     auto out = course_summary_json(tr, summary);
-    out["path"] = path_of_course(c.id);
-    out["course_title"] = c.name();
-    const bool is_paused = c.state == course_state::paused;
+    out["path"] = path_of_course(course.id);
+    out["course_title"] = course.name();
+    const bool is_paused = course.state == course_state::paused;
     const bool is_well = !has_fault && (is_paused || (reading && reading->ok && (!provider || provider->ok)));
     const bool is_starting = !is_paused && reading && !reading->ok && reading->problems.empty();
     out["look"] = is_starting ? "locked" : !is_well ? "failed" : is_paused ? "locked" : "open";
@@ -37,8 +37,8 @@ nlohmann::json course_list_item(const page_translator& tr, const course& c, cons
                            : !is_well  ? say("needs attention")
                            : is_paused ? say("paused")
                                        : say("operational"));
-    out["is_archived"] = c.archived_at.has_value();
-    if (c.archived_at && is_well)
+    out["is_archived"] = course.archived_at.has_value();
+    if (course.archived_at && is_well)
         out["state"] = tr.text(say("archived"));
     return out;
 }
@@ -89,21 +89,21 @@ std::string unenrolled_summary(const page_translator& tr, int people)
 }
 
 nlohmann::json course_header_json(
-    const gateway& app, const course& c, std::string_view here, const visitor& who)
+    const gateway& app, const course& course, std::string_view here, const visitor& who)
 {
     nlohmann::json out;
-    out["course_id"] = c.id;
-    out["course_title"] = c.name();
-    out["course_path"] = path_of_course(c.id);
-    out["course_on_stepik"] = courses::stepik_course_link(c.id);
-    out["is_paused"] = c.state == course_state::paused && !c.archived_at;
-    out["is_archived"] = c.archived_at.has_value();
+    out["course_id"] = course.id;
+    out["course_title"] = course.name();
+    out["course_path"] = path_of_course(course.id);
+    out["course_on_stepik"] = courses::stepik_course_link(course.id);
+    out["is_paused"] = course.state == course_state::paused && !course.archived_at;
+    out["is_archived"] = course.archived_at.has_value();
     // On a page for the whole team, what can be changed is the course itself.
     const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
-    out["may_change"] = rights_of(who, needed).can_edit(c.id);
-    out["sees_course"] = rights_of(who, right::course).can_view(c.id);
-    out["more_tabs"] = course_tabs(app, who, c.id);
-    out["is_owner"] = rights_of(who, right::owner).can_edit(c.id);
+    out["may_change"] = rights_of(who, needed).can_edit(course.id);
+    out["sees_course"] = rights_of(who, right::course).can_view(course.id);
+    out["more_tabs"] = course_tabs(app, who, course.id);
+    out["is_owner"] = rights_of(who, right::owner).can_edit(course.id);
     out["here_" + std::string(here)] = true;
     return out;
 }
@@ -117,20 +117,21 @@ nlohmann::json course_summary_json(const page_translator& tr, const course_summa
         {"facts", tr.plural(say("{n} student"), say("{n} students"), summary.students) + " · " + synced}};
 }
 
-nlohmann::json course_header_json(const gateway& app, const course& c, const course_summary& summary,
+nlohmann::json course_header_json(const gateway& app, const course& course, const course_summary& summary,
     std::string_view here, const visitor& who)
 {
-    auto out = course_header_json(app, c, here, who);
+    auto out = course_header_json(app, course, here, who);
     out["course_summary"] = course_summary_json(page_translator(app.pages, who), summary);
     return out;
 }
 
-nlohmann::json lesson_header_json(
-    const gateway& app, const course& c, const course_summary& summary, const lesson& l, const visitor& who)
+nlohmann::json lesson_header_json(const gateway& app, const course& course, const course_summary& summary,
+    const lesson& lesson, const visitor& who)
 {
-    auto out = course_header_json(app, c, summary, "lessons", who);
-    out.update({{"lesson_id", l.id}, {"lesson_title", l.name()}, {"row_path", path_of_lesson_row(c.id, l.id)},
-        {"lesson_path", path_of_course(c.id) + "/lessons/" + std::to_string(l.id)}});
+    auto out = course_header_json(app, course, summary, "lessons", who);
+    out.update({{"lesson_id", lesson.id}, {"lesson_title", lesson.name()},
+        {"row_path", path_of_lesson_row(course.id, lesson.id)},
+        {"lesson_path", path_of_course(course.id) + "/lessons/" + std::to_string(lesson.id)}});
     return out;
 }
 
@@ -149,13 +150,13 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
     co_await app.db.snapshot([&](db::transaction& tx) {
         courses = list_courses(tx);
         faulty = faulty_paused_courses(tx, courses);
-        for (const auto& c : courses)
-            if (may.can_view(c.id)) {
-                summaries[c.id] = load_course_summary(tx, c.id);
-                if (c.state == course_state::connected && !c.has_ended(base::now()) &&
-                    (!list_lesson_problems(tx, c.id).empty() ||
-                        !list_missing_subscriptions(tx, c.id).empty()))
-                    faulty.insert(c.id);
+        for (const auto& course : courses)
+            if (may.can_view(course.id)) {
+                summaries[course.id] = load_course_summary(tx, course.id);
+                if (course.state == course_state::connected && !course.has_ended(base::now()) &&
+                    (!list_lesson_problems(tx, course.id).empty() ||
+                        !list_missing_subscriptions(tx, course.id).empty()))
+                    faulty.insert(course.id);
             }
         reading = health_of_courses(tx);
         provider = provider_health_of_courses(tx);
@@ -164,16 +165,17 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();
     std::set<std::int64_t> waiting = as_owner.own; // the author's courses that are not connected yet
-    std::ranges::stable_partition(courses, [](const course& c) { return !c.archived_at; });
-    for (const auto& c : courses) {
-        waiting.erase(c.id);
-        if (!may.can_view(c.id))
+    std::ranges::stable_partition(courses, [](const course& course) { return !course.archived_at; });
+    for (const auto& course : courses) {
+        waiting.erase(course.id);
+        if (!may.can_view(course.id))
             continue;
-        const auto r = reading.find(c.id);
-        const auto p = provider.find(c.id);
-        data["courses"].push_back(course_list_item(tr, c, summaries.at(c.id),
-            r == reading.end() ? std::nullopt : std::optional(r->second),
-            p == provider.end() ? std::nullopt : std::optional(p->second), faulty.contains(c.id)));
+        const auto sync_health = reading.find(course.id);
+        const auto provider_state = provider.find(course.id);
+        data["courses"].push_back(course_list_item(tr, course, summaries.at(course.id),
+            sync_health == reading.end() ? std::nullopt : std::optional(sync_health->second),
+            provider_state == provider.end() ? std::nullopt : std::optional(provider_state->second),
+            faulty.contains(course.id)));
     }
     data["none"] = data["courses"].empty();
     data["waiting"] = nlohmann::json::array();

@@ -27,13 +27,13 @@ std::vector<std::string> connection_problems(const page_translator& tr,
 
 // What the head of every page about a course shows (course_header.part.html).
 nlohmann::json course_header_json(
-    const gateway& app, const course& c, std::string_view here, const visitor& who);
+    const gateway& app, const course& course, std::string_view here, const visitor& who);
 // The same with the cover and the figures.
-nlohmann::json course_header_json(const gateway& app, const course& c, const course_summary& summary,
+nlohmann::json course_header_json(const gateway& app, const course& course, const course_summary& summary,
     std::string_view here, const visitor& who);
 nlohmann::json course_summary_json(const page_translator& tr, const course_summary& summary);
 // The head of a form about one lesson (course_lesson_header.part.html).
-nlohmann::json lesson_header_json(
-    const gateway& app, const course& c, const course_summary& summary, const lesson& l, const visitor& who);
+nlohmann::json lesson_header_json(const gateway& app, const course& course, const course_summary& summary,
+    const lesson& lesson, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -33,51 +33,52 @@ struct course_sync_state
     std::optional<provider_health> provider;
 };
 
-nlohmann::json sync_status_json(const page_translator& tr, const pages& site, const course_sync_state& v)
+nlohmann::json sync_status_json(const page_translator& tr, const pages& site, const course_sync_state& state)
 {
     nlohmann::json out;
-    if (v.sync_health) {
-        if (v.sync_health->structure_synced_at)
-            out["structure_at"] = tr.time_ago(*v.sync_health->structure_synced_at);
-        if (v.sync_health->last_good_sweep_at)
-            out["read_at"] = tr.time_ago(*v.sync_health->last_good_sweep_at);
+    if (state.sync_health) {
+        if (state.sync_health->structure_synced_at)
+            out["structure_at"] = tr.time_ago(*state.sync_health->structure_synced_at);
+        if (state.sync_health->last_good_sweep_at)
+            out["read_at"] = tr.time_ago(*state.sync_health->last_good_sweep_at);
     }
-    if (v.provider) {
-        out["waiting"] = tr.number(v.provider->pending_new_grants + v.provider->pending_backfill_grants);
-        if (const auto n = v.provider->pending_expiry_updates; n > 0) {
+    if (state.provider) {
+        out["waiting"] =
+            tr.number(state.provider->pending_new_grants + state.provider->pending_backfill_grants);
+        if (const auto count = state.provider->pending_expiry_updates; count > 0) {
             // The estimate puts this work behind the waiting backfill, so the promised time holds.
-            const auto calls = static_cast<double>(n + v.provider->pending_backfill_grants);
-            const std::chrono::duration<double> left(calls / std::max(1.0, v.provider->rate_per_second));
+            const auto calls = static_cast<double>(count + state.provider->pending_backfill_grants);
+            const std::chrono::duration<double> left(calls / std::max(1.0, state.provider->rate_per_second));
             out["ends_in"] = format_duration(std::chrono::ceil<std::chrono::seconds>(left), site, tr.seen_by);
             out["ends"] =
                 tr.text(say("until the new expiry date is fully synced to Boomstream; {left} remaining"),
-                    {{"left", tr.number(n)}});
+                    {{"left", tr.number(count)}});
         }
-        if (v.provider->circuit != "closed")
+        if (state.provider->circuit != "closed")
             out["circuit"] = tr.text(
                 say("Requests are paused after repeated failures. A test request is sent periodically."));
     }
     return out;
 }
 
-nlohmann::json keys_card_json(const page_translator& tr, const course& c, const probe_status& last_probe)
+nlohmann::json keys_card_json(const page_translator& tr, const course& course, const probe_status& last_probe)
 {
     const auto added = [&](const std::optional<base::time_point>& at) {
         return at ? tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}}) : std::string();
     };
-    return {{"stepik_added", added(c.stepik_keys_updated_at)},
-        {"boomstream_added", added(c.boomstream_key_updated_at)},
-        {"has_boomstream_key", c.has_boomstream_key},
+    return {{"stepik_added", added(course.stepik_keys_updated_at)},
+        {"boomstream_added", added(course.boomstream_key_updated_at)},
+        {"has_boomstream_key", course.has_boomstream_key},
         {"probe", last_probe.finished_at || last_probe.is_running ? probe_status_text(tr, last_probe)
                                                                   : tr.text(say("Test the connection"))},
         {"is_probe_bad", !last_probe.summary.is_good()}};
 }
 
 // The day in the form that the page shows and sends back.
-std::string last_access_day(const course& c, const visitor& who)
+std::string last_access_day(const course& course, const visitor& who)
 {
-    return c.access_until
-               ? site::format_iso_date(texts::within_last_day(*c.access_until), site::reader_of(who))
+    return course.access_until
+               ? site::format_iso_date(texts::within_last_day(*course.access_until), site::reader_of(who))
                : std::string();
 }
 
@@ -116,26 +117,26 @@ async::task<http::response> change_settings(gateway& app, http::request& request
     course_settings desired;
     desired.id = path_id(request, "course_id");
     require_can_edit(who, desired.id);
-    auto f = submitted_form(request);
-    desired.title = validate_line(f.text("title"), "title", 200);
-    if (const auto seconds = f.text_if_sent("sweep_interval_seconds"))
+    auto submitted = submitted_form(request);
+    desired.title = validate_line(submitted.text("title"), "title", 200);
+    if (const auto seconds = submitted.text_if_sent("sweep_interval_seconds"))
     { // only an administrator's form has it
         desired.sweep_interval_seconds.emplace();
         if (!seconds->empty())
             *desired.sweep_interval_seconds =
                 static_cast<int>(validate_number(*seconds, "sweep_interval_seconds", 10, 86400));
     }
-    const auto until = f.text("access_until"); // a day, as browsers send it; access lasts to its end
+    const auto until = submitted.text("access_until"); // a day, as browsers send it; access lasts to its end
     std::optional<base::time_point> end_of_day;
     if (!until.empty())
         end_of_day = validate_time(until + "T23:59:59Z", "access_until"); // rejects an invalid date
     if (const auto day = site::parse_day_range(until, site::reader_of(who)))
         end_of_day = texts::within_last_day(day->to); // in the author's calendar
-    desired.state = f.text_or("paused", "") == "on" ? course_state::paused : course_state::connected;
-    desired.unlock_on_review = f.text_or("unlock_on_review", "") == "on";
-    const bool is_confirmed = has_confirmed_loss(f);
-    desired.students_losing_access = read_confirmed_loss(f);
-    f.reject_unread_fields();
+    desired.state = submitted.text_or("paused", "") == "on" ? course_state::paused : course_state::connected;
+    desired.unlock_on_review = submitted.text_or("unlock_on_review", "") == "on";
+    const bool is_confirmed = has_confirmed_loss(submitted);
+    desired.students_losing_access = read_confirmed_loss(submitted);
+    submitted.reject_unread_fields();
     const auto source = credentials_source(desired, app.environment_course);
     const auto by = who.as_actor(request);
     course there;
@@ -160,7 +161,7 @@ async::task<http::response> change_settings(gateway& app, http::request& request
     const auto sentence = describe_earlier_end(tr, preview);
     const access_loss_question question{preview.students_losing_access, tr.text(say("Earlier expiry date")),
         sentence, tr.text(say("Yes, end access earlier")), course_settings_path(desired.id)};
-    co_return confirm_access_loss(app, request, who, there, f, question);
+    co_return confirm_access_loss(app, request, who, there, submitted, question);
 }
 
 } // namespace
@@ -173,37 +174,38 @@ std::string course_settings_path(std::int64_t course_id)
 async::task<nlohmann::json> course_settings_json(gateway& app, const visitor& who, std::int64_t course_id)
 {
     const page_translator tr(app.pages, who);
-    course_sync_state v;
+    course_sync_state state;
     const auto cards = co_await app.db.snapshot([&](db::transaction& tx) {
-        v = {require_course(tx, course_id, "course"), health_of_course(tx, course_id),
+        state = {require_course(tx, course_id, "course"), health_of_course(tx, course_id),
             provider_health_of(tx, course_id)};
         nlohmann::json out{{"course_summary", course_summary_json(tr, load_course_summary(tx, course_id))}};
         if (rights_of(who, right::course).can_view(course_id))
-            out["subscription"] = subscription_card_json(tx, tr, v.course);
+            out["subscription"] = subscription_card_json(tx, tr, state.course);
         if (rights_of(who, right::owner).can_view(course_id))
-            out["keys"] = keys_card_json(tr, v.course, probe_status_of(tx, course_id));
+            out["keys"] = keys_card_json(tr, state.course, probe_status_of(tx, course_id));
         if (rights_of(who, right::owner).can_edit(course_id)) {
             out["transfer"] = transfer_card_json(tx, app, who, course_id);
-            if (const auto n = count_ending_subscriptions(tx, course_id); n > 0)
+            if (const auto count = count_ending_subscriptions(tx, course_id); count > 0)
                 out["ending"] = {
-                    {"count", n}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
-                                                say("Stop renewing {n} paid subscriptions"), n)}};
+                    {"count", count}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
+                                                    say("Stop renewing {n} paid subscriptions"), count)}};
         }
         return out;
     });
-    auto data = course_header_json(app, v.course, "settings", who);
+    auto data = course_header_json(app, state.course, "settings", who);
     data.update(cards);
-    if (!v.course.archived_at) {
-        data["sync"] = sync_status_json(tr, app.pages, v);
-        data["sync"]["problems"] = connection_problems(tr, v.sync_health, v.provider);
+    if (!state.course.archived_at) {
+        data["sync"] = sync_status_json(tr, app.pages, state);
+        data["sync"]["problems"] = connection_problems(tr, state.sync_health, state.provider);
     }
     data["is_operator"] = rights_of(who).sees_all;
-    data["own_title"] = v.course.title;
-    data["unlock_on_review"] = v.course.unlock_on_review;
-    data["contact"] = v.course.contact;
-    data["sweep_interval_seconds"] =
-        v.course.sweep_interval_seconds ? std::to_string(*v.course.sweep_interval_seconds) : std::string();
-    data["access_until"] = last_access_day(v.course, who);
+    data["own_title"] = state.course.title;
+    data["unlock_on_review"] = state.course.unlock_on_review;
+    data["contact"] = state.course.contact;
+    data["sweep_interval_seconds"] = state.course.sweep_interval_seconds
+                                         ? std::to_string(*state.course.sweep_interval_seconds)
+                                         : std::string();
+    data["access_until"] = last_access_day(state.course, who);
     co_return data;
 }
 

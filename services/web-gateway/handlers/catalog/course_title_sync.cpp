@@ -5,19 +5,19 @@
 
 namespace coursegate::web_gateway {
 
-async::task<void> sync_course_title(gateway& g, next_title_lookups& next)
+async::task<void> sync_course_title(gateway& app, next_title_lookups& next)
 {
-    const auto applications =
-        co_await g.db.snapshot([&](db::transaction& tx) { return untitled_course_applications(tx, g.keys); });
+    const auto applications = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return untitled_course_applications(tx, app.keys); });
     const auto now = std::chrono::steady_clock::now();
-    for (const auto& app : applications) {
-        if (next[app.course_id] > now)
+    for (const auto& application : applications) {
+        if (next[application.course_id] > now)
             continue;
-        next[app.course_id] = now + std::chrono::minutes(10);
-        const auto found = co_await g.checks.stepik.check_keys(app);
-        auto store = [&](db::transaction& tx) { set_missing_title(tx, app.course_id, found.title); };
+        next[application.course_id] = now + std::chrono::minutes(10);
+        const auto found = co_await app.checks.stepik.check_keys(application);
+        auto store = [&](db::transaction& tx) { set_missing_title(tx, application.course_id, found.title); };
         if (!found.title.empty())
-            co_await g.db.transact(store);
+            co_await app.db.transact(store);
         co_return;
     }
 }

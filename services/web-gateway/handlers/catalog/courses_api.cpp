@@ -72,72 +72,73 @@ struct course_resource
     std::optional<provider_health> provider;
 };
 
-nlohmann::json lessons_by_module(const course_resource& v)
+nlohmann::json lessons_by_module(const course_resource& resource)
 {
     std::map<std::int64_t, nlohmann::json> media;
-    for (const auto& m : v.media.existing)
+    for (const auto& m : resource.media.existing)
         media.try_emplace(m.lesson_id, nlohmann::json::array()).first->second.push_back(json_of(m));
 
     auto modules = nlohmann::json::array();
-    for (const auto& l : v.media.structure) // in course order: a module's lessons follow each other
+    for (const auto& lesson :
+        resource.media.structure) // in course order: a module's lessons follow each other
     {
-        if (modules.empty() || modules.back()["module_id"] != l.module_id) {
-            modules.push_back(
-                {{"module_id", l.module_id}, {"title", l.module_title}, {"position", l.module_position},
-                    {"unlock_not_before", json_of(l.module_date)}, {"lessons", nlohmann::json::array()}});
+        if (modules.empty() || modules.back()["module_id"] != lesson.module_id) {
+            modules.push_back({{"module_id", lesson.module_id}, {"title", lesson.module_title},
+                {"position", lesson.module_position}, {"unlock_not_before", json_of(lesson.module_date)},
+                {"lessons", nlohmann::json::array()}});
         }
-        auto entry = json_of(l);
-        const auto parts = media.find(l.id);
+        auto entry = json_of(lesson);
+        const auto parts = media.find(lesson.id);
         entry["media"] = parts == media.end() ? nlohmann::json::array() : parts->second;
-        entry["rule"] = json_of(rule_for(l, v.rules));
-        entry["unlock_not_before"] = json_of(l.not_before());
+        entry["rule"] = json_of(rule_for(lesson, resource.rules));
+        entry["unlock_not_before"] = json_of(lesson.not_before());
         modules.back()["lessons"].push_back(std::move(entry));
     }
     return modules;
 }
 
-nlohmann::json lesson_summary_json(const lesson& l)
+nlohmann::json lesson_summary_json(const lesson& lesson)
 {
-    return {{"lesson_id", l.id}, {"title", l.title}, {"module_title", l.module_title}};
+    return {{"lesson_id", lesson.id}, {"title", lesson.title}, {"module_title", lesson.module_title}};
 }
 
-nlohmann::json course_details_json(const course_resource& v)
+nlohmann::json course_details_json(const course_resource& resource)
 {
     std::set<std::int64_t> with_video;
-    for (const auto& m : v.media.existing)
+    for (const auto& m : resource.media.existing)
         with_video.insert(m.lesson_id);
     std::set<std::int64_t> present;
     auto without_video = nlohmann::json::array();
     auto nobody_can_pass = nlohmann::json::array();
-    for (const auto& l : v.media.structure) {
-        if (l.is_removed)
+    for (const auto& lesson : resource.media.structure) {
+        if (lesson.is_removed)
             continue;
-        present.insert(l.id);
-        if (!with_video.contains(l.id))
-            without_video.push_back(lesson_summary_json(l));
-        if (l.gradable_steps == 0) {
-            auto entry = lesson_summary_json(l);
-            entry["rule"] = json_of(rule_for(l, v.rules));
+        present.insert(lesson.id);
+        if (!with_video.contains(lesson.id))
+            without_video.push_back(lesson_summary_json(lesson));
+        if (lesson.gradable_steps == 0) {
+            auto entry = lesson_summary_json(lesson);
+            entry["rule"] = json_of(rule_for(lesson, resource.rules));
             nobody_can_pass.push_back(std::move(entry));
         }
     }
     auto without_lesson = nlohmann::json::array();
-    for (const auto& m : v.media.existing)
+    for (const auto& m : resource.media.existing)
         if (!present.contains(m.lesson_id))
             without_lesson.push_back(json_of(m));
 
-    auto out = json_of(v.course);
-    out["is_structure_synced"] = !v.media.structure.empty();
-    out["modules"] = lessons_by_module(v);
+    auto out = json_of(resource.course);
+    out["is_structure_synced"] = !resource.media.structure.empty();
+    out["modules"] = lessons_by_module(resource);
     out["lessons_without_video"] = std::move(without_video);
     out["videos_without_lesson"] = std::move(without_lesson);
     out["lessons_nobody_can_pass"] = std::move(nobody_can_pass);
-    out["subscriptions"] = json_of(subscription_uses(v.media));
+    out["subscriptions"] = json_of(subscription_uses(resource.media));
     out["rules"] = nlohmann::json::array();
-    for (const auto& r : v.rules)
+    for (const auto& r : resource.rules)
         out["rules"].push_back(json_of(r));
-    out["health"] = json_of(v.sync_health);
-    out["provider"] = json_of(v.provider, v.course);
+    out["health"] = json_of(resource.sync_health);
+    out["provider"] = json_of(resource.provider, resource.course);
     return out;
 }
 
@@ -173,12 +174,14 @@ async::task<http::response> list_courses_route(gateway& app, api_call& call)
                 result["next_cursor"] = std::to_string(courses.back()["course_id"].get<std::int64_t>());
                 break;
             }
-            const auto r = reading.find(course.id);
-            const auto p = provider.find(course.id);
+            const auto sync_health = reading.find(course.id);
+            const auto provider_state = provider.find(course.id);
             auto entry = json_of(course);
-            entry["health"] = json_of(r == reading.end() ? std::nullopt : std::optional(r->second));
-            entry["provider"] =
-                json_of(p == provider.end() ? std::nullopt : std::optional(p->second), course);
+            entry["health"] =
+                json_of(sync_health == reading.end() ? std::nullopt : std::optional(sync_health->second));
+            entry["provider"] = json_of(
+                provider_state == provider.end() ? std::nullopt : std::optional(provider_state->second),
+                course);
             courses.push_back(std::move(entry));
         }
         return result;
@@ -191,13 +194,13 @@ async::task<http::response> get_course_route(gateway& app, api_call& call)
     const auto id = path_id(call.request, "course_id");
     query_reader(call.request).reject_unread_fields();
     const auto out = co_await app.db.transact([&](db::transaction& tx) {
-        course_resource v;
-        v.course = require_course(tx, id, "course_id");
-        v.media = load_media_catalog(tx, v.course);
-        v.rules = load_access_rules(tx, id);
-        v.sync_health = health_of_course(tx, id);
-        v.provider = provider_health_of(tx, id);
-        return course_details_json(v);
+        course_resource resource;
+        resource.course = require_course(tx, id, "course_id");
+        resource.media = load_media_catalog(tx, resource.course);
+        resource.rules = load_access_rules(tx, id);
+        resource.sync_health = health_of_course(tx, id);
+        resource.provider = provider_health_of(tx, id);
+        return course_details_json(resource);
     });
     co_return http::response::json(200, out);
 }
@@ -244,10 +247,10 @@ async::task<http::response> verify_credentials_route(gateway& app, api_call& cal
     out["is_valid"] = may_be_saved(tried.problems, false);
     out["title"] = tried.title;
     out["problems"] = nlohmann::json::array();
-    for (const auto f : tried.problems) {
+    for (const auto problem : tried.problems) {
         nlohmann::json one;
-        one["problem"] = to_string(f);
-        one["sentence"] = problem_message(f);
+        one["problem"] = to_string(problem);
+        one["sentence"] = problem_message(problem);
         out["problems"].push_back(std::move(one));
     }
     co_return http::response::json(200, out);

@@ -76,9 +76,9 @@ async::task<project_view> fetch_project_subscriptions(course_checks& checks, bas
     co_return out;
 }
 
-std::string_view problem_message(credential_problem f)
+std::string_view problem_message(credential_problem problem)
 {
-    switch (f) {
+    switch (problem) {
     case credential_problem::stepik_unavailable:
         return say("Stepik is not responding correctly. Try again in a minute.");
     case credential_problem::stepik_busy:

@@ -65,6 +65,6 @@ async::task<project_view> fetch_project_subscriptions(course_checks& checks, bas
     std::optional<std::string> own, std::function<bool(const project_view&)> is_enough);
 
 // A translatable message.
-std::string_view problem_message(credential_problem f);
+std::string_view problem_message(credential_problem problem);
 
 } // namespace coursegate::web_gateway

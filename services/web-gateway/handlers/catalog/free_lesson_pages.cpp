@@ -28,7 +28,7 @@ namespace {
 
 constexpr std::size_t max_free_lessons = 1000;
 
-std::string free_video_problem_text(const page_translator& tr, const free_video_problem& p)
+std::string free_video_problem_text(const page_translator& tr, const free_video_problem& problem)
 {
     static constexpr std::array<std::pair<std::string_view, std::string_view>, 6> known{{
         {"not_listed", say("No subscription with this code was found in the project of this API key.")},
@@ -45,9 +45,9 @@ std::string free_video_problem_text(const page_translator& tr, const free_video_
                 "this subscription.")},
     }};
     for (const auto& [name, explanation] : known)
-        if (p.problem == name)
+        if (problem.problem == name)
             return tr.text(explanation);
-    return translate(tr, faults::describe_boomstream_error(p.detail));
+    return translate(tr, faults::describe_boomstream_error(problem.detail));
 }
 
 nlohmann::json free_lessons_json(const free_lesson_status& status)
@@ -69,14 +69,14 @@ async::task<http::response> render_free_lesson_form(
 {
     const auto id = path_id(request, "course_id");
     free_lesson_status status;
-    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
-        auto view = read_media_view(tx, app, id);
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
+        auto loaded = read_media_view(tx, app, id);
         status = free_lesson_status_of(tx, id);
-        return view;
+        return loaded;
     });
-    const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
+    const auto& lesson = require_course_lesson(view, path_id(request, "lesson_id"));
     const page_translator tr(app.pages, who);
-    auto data = lesson_header_json(app, v.course, v.summary, l, who);
+    auto data = lesson_header_json(app, view.course, view.summary, lesson, who);
     data["may_change"] = rights_of(who, right::free_access).can_edit(id);
     data["subscription_code"] = error.empty() ? status.subscription_code.value_or("") : entered;
     data["wrong"] = error;
@@ -84,11 +84,11 @@ async::task<http::response> render_free_lesson_form(
         data["done"] = tr.text(say("Saved."));
     const auto& code = status.subscription_code;
     data["asks_for_subscription"] = !error.empty() || !status.problems.empty() ||
-                                    (code ? !v.media.created_subscriptions.contains(*code)
+                                    (code ? !view.media.created_subscriptions.contains(*code)
                                           : !status.ticked.empty() && !status.is_subscription_pending);
-    if (std::ranges::binary_search(status.ticked, l.id))
-        data["free"] = {{"blocker", free_lesson_blocker(tr, v, status, l)},
-            {"plays", std::ranges::binary_search(status.playing, l.id)}};
+    if (std::ranges::binary_search(status.ticked, lesson.id))
+        data["free"] = {{"blocker", free_lesson_blocker(tr, view, status, lesson)},
+            {"plays", std::ranges::binary_search(status.playing, lesson.id)}};
     co_return render_admin_page(
         app, who, "/admin/courses", "course_lesson_free", std::move(data), error.empty() ? 200 : 422);
 }
@@ -104,16 +104,17 @@ access_loss_question free_lesson_end_question(
 }
 
 // A free lesson has no date, so those who wait only for that unlock it for good.
-int count_students_gaining_if_free(db::transaction& tx, const course& c, std::int64_t lesson_id)
+int count_students_gaining_if_free(db::transaction& tx, const course& course, std::int64_t lesson_id)
 {
-    const auto media = load_media_catalog(tx, c);
+    const auto media = load_media_catalog(tx, course);
     auto lessons = media.structure;
     const auto freed = std::ranges::find(lessons, lesson_id, &lesson::id);
     if (freed == lessons.end() || freed->not_before() <= base::now())
         return 0;
     freed->is_free = true;
-    const auto rules = load_access_rules(tx, c.id);
-    return compute_rule_impact(tx, c, media, rules, rules, /*sees_everybody=*/false, /*limit=*/0, &lessons)
+    const auto rules = load_access_rules(tx, course.id);
+    return compute_rule_impact(
+        tx, course, media, rules, rules, /*sees_everybody=*/false, /*limit=*/0, &lessons)
         .people_count;
 }
 
@@ -131,26 +132,27 @@ access_loss_question early_free_lesson_question(
 } // namespace
 
 std::string free_lesson_blocker(
-    const page_translator& tr, const media_view& v, const free_lesson_status& status, const lesson& l)
+    const page_translator& tr, const media_view& view, const free_lesson_status& status, const lesson& lesson)
 {
-    if (std::ranges::find(v.media.existing, l.id, &media_part::lesson_id) == v.media.existing.end())
+    if (std::ranges::find(view.media.existing, lesson.id, &media_part::lesson_id) ==
+        view.media.existing.end())
         return tr.text(say("The lesson has no video yet."));
-    if (!v.course.has_boomstream_key)
+    if (!view.course.has_boomstream_key)
         return tr.text(say("The Boomstream API key is missing"));
-    if (v.course.state == course_state::paused || v.course.has_ended(base::now()))
+    if (view.course.state == course_state::paused || view.course.has_ended(base::now()))
         return tr.text(say("The course is paused, or access to it has expired."));
     const auto& code = status.subscription_code;
     if (!code)
         return status.is_subscription_pending
                    ? std::string()
                    : tr.text(say("We could not create a subscription for visitors in Boomstream."));
-    if (const auto obstacle = free_subscription_error(v.media, *code); !obstacle.empty())
+    if (const auto obstacle = free_subscription_error(view.media, *code); !obstacle.empty())
         return tr.text(obstacle);
-    if (type_of_subscription(v.media, *code).empty())
+    if (type_of_subscription(view.media, *code).empty())
         return tr.text(
             say("Boomstream has not reported the subscription type yet. If this persists, check the code "
                 "or select the type under “Subscription”."));
-    const auto problem = std::ranges::find(status.problems, l.id, &free_video_problem::lesson_id);
+    const auto problem = std::ranges::find(status.problems, lesson.id, &free_video_problem::lesson_id);
     return problem == status.problems.end() ? std::string() : free_video_problem_text(tr, *problem);
 }
 
@@ -167,11 +169,11 @@ async::task<http::response> free_lesson_form(gateway& app, http::request& reques
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     const auto lesson_id = path_id(request, "lesson_id");
-    auto f = submitted_form(request);
-    const bool is_free = f.text("free") == "on";
-    const auto entered = f.text_or("subscription_code", "");
-    const int confirmed = read_confirmed_loss(f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const bool is_free = submitted.text("free") == "on";
+    const auto entered = submitted.text_or("subscription_code", "");
+    const int confirmed = read_confirmed_loss(submitted);
+    submitted.reject_unread_fields();
     course edited;
     int affected = 0;
     const auto by = who.as_actor(request);
@@ -194,8 +196,8 @@ async::task<http::response> free_lesson_form(gateway& app, http::request& reques
         }));
     if (affected > confirmed) {
         const auto question = is_free ? early_free_lesson_question : free_lesson_end_question;
-        co_return confirm_access_loss(
-            app, request, who, edited, f, question(page_translator(app.pages, who), affected, request.path));
+        co_return confirm_access_loss(app, request, who, edited, submitted,
+            question(page_translator(app.pages, who), affected, request.path));
     }
     if (!error.empty())
         co_return co_await render_free_lesson_form(app, request, who, entered, error);

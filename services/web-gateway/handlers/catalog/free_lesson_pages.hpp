@@ -11,8 +11,8 @@
 namespace coursegate::web_gateway {
 
 // What keeps a free lesson from playing for visitors; empty if nothing does.
-std::string free_lesson_blocker(
-    const page_translator& tr, const media_view& v, const free_lesson_status& status, const lesson& l);
+std::string free_lesson_blocker(const page_translator& tr, const media_view& view,
+    const free_lesson_status& status, const lesson& lesson);
 
 // GET, POST /admin/courses/{course_id}/lessons/{lesson_id}/free
 async::task<http::response> free_lesson_settings_page(

@@ -105,9 +105,9 @@ async::task<void> verify_all(course_checks& checks, std::vector<key_update>& upd
 
 } // namespace
 
-bool changes_stepik_keys(const course_settings& desired, const course& c, const course_keys& stored)
+bool changes_stepik_keys(const course_settings& desired, const course& course, const course_keys& stored)
 {
-    return desired.stepik_client_id.value_or(c.stepik_client_id) != c.stepik_client_id ||
+    return desired.stepik_client_id.value_or(course.stepik_client_id) != course.stepik_client_id ||
            (desired.stepik_client_secret && desired.stepik_client_secret != stored.stepik_client_secret);
 }
 

@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 
 // Whether `desired` differs from what is stored. A key that cannot be decrypted differs from any other.
-bool changes_stepik_keys(const course_settings& desired, const course& c, const course_keys& stored);
+bool changes_stepik_keys(const course_settings& desired, const course& course, const course_keys& stored);
 bool changes_boomstream_key(const course_settings& desired, const course_keys& stored);
 
 // One new key for one course.

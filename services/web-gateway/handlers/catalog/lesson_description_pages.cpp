@@ -26,10 +26,10 @@ struct described_lesson
 described_lesson require_described_lesson(db::transaction& tx, const http::request& request)
 {
     const auto id = path_id(request, "lesson_id");
-    const auto c = require_course(tx, path_id(request, "course_id"), "course_id");
-    for (const auto& l : courses::load_course_lessons(tx, c.id))
+    const auto course = require_course(tx, path_id(request, "course_id"), "course_id");
+    for (const auto& l : courses::load_course_lessons(tx, course.id))
         if (l.id == id)
-            return {c, l, load_lesson_description(tx, c.id, id)};
+            return {course, l, load_lesson_description(tx, course.id, id)};
     throw request_error(error_kind::not_found, slug::lesson_not_found, "Lesson not found.", "lesson_id");
 }
 

@@ -38,30 +38,30 @@ struct lesson_table_row
 };
 
 // In the course's order. Removed lessons that still have videos come last.
-std::vector<lesson_table_row> lesson_table_rows(const page_translator& tr, const lesson_table_view& v)
+std::vector<lesson_table_row> lesson_table_rows(const page_translator& tr, const lesson_table_view& view)
 {
     std::map<std::int64_t, lesson_table_row> by_lesson;
-    for (const auto& m : v.media.existing) {
-        auto& row = by_lesson[m.lesson_id];
-        row.videos.push_back(&m);
+    for (const auto& video : view.media.existing) {
+        auto& row = by_lesson[video.lesson_id];
+        row.videos.push_back(&video);
         if (!row.least_ready ||
-            (m.status != video_status::ready && !prevents_playback(row.least_ready->status)))
-            row.least_ready = &m;
+            (video.status != video_status::ready && !prevents_playback(row.least_ready->status)))
+            row.least_ready = &video;
     }
-    for (const auto& p : v.problems) {
-        auto& row = by_lesson[p.lesson_id];
+    for (const auto& problem : view.problems) {
+        auto& row = by_lesson[problem.lesson_id];
         row.is_reported = true;
-        row.is_disabled |= p.kind == "lesson_disabled";
-        row.waiting_students = std::max(row.waiting_students, p.students);
+        row.is_disabled |= problem.kind == "lesson_disabled";
+        row.waiting_students = std::max(row.waiting_students, problem.students);
     }
     std::vector<lesson_table_row> out;
-    for (const auto& l : v.media.structure) {
-        auto row = by_lesson[l.id];
-        row.lesson = &l;
-        row.is_free = !l.is_removed && std::ranges::binary_search(v.free.ticked, l.id);
-        row.fails_for_visitors = row.is_free && v.course.state != course_state::paused &&
-                                 !free_lesson_blocker(tr, v, v.free, l).empty();
-        if (!l.is_removed || row.least_ready)
+    for (const auto& lesson : view.media.structure) {
+        auto row = by_lesson[lesson.id];
+        row.lesson = &lesson;
+        row.is_free = !lesson.is_removed && std::ranges::binary_search(view.free.ticked, lesson.id);
+        row.fails_for_visitors = row.is_free && view.course.state != course_state::paused &&
+                                 !free_lesson_blocker(tr, view, view.free, lesson).empty();
+        if (!lesson.is_removed || row.least_ready)
             out.push_back(std::move(row));
     }
     std::ranges::stable_partition(out, [](const auto& row) { return !row.lesson->is_removed; });
@@ -136,9 +136,9 @@ std::string rule_cell_text(const page_translator& tr, courses::rule_kind rule, c
 
 // Empty if the scope has no rule of its own.
 std::string own_rule_text(
-    const page_translator& tr, const lesson_table_view& v, std::string_view scope, std::int64_t id)
+    const page_translator& tr, const lesson_table_view& view, std::string_view scope, std::int64_t id)
 {
-    for (const auto& r : v.rules)
+    for (const auto& r : view.rules)
         if (r.scope == scope && r.scope_id == id)
             return rule_cell_text(tr, r.rule, r.days);
     return {};
@@ -151,10 +151,11 @@ std::string unlock_date_text(const page_translator& tr, const std::optional<base
 }
 
 // A first lesson has no previous one, and needs only the enrollment.
-courses::rule_kind effective_rule_kind(const media_catalog& media, const lesson& l, courses::rule_kind rule)
+courses::rule_kind effective_rule_kind(
+    const media_catalog& media, const lesson& lesson, courses::rule_kind rule)
 {
     const auto first = std::ranges::find(media.structure, false, &lesson::is_removed);
-    const bool is_first = first != media.structure.end() && first->id == l.id;
+    const bool is_first = first != media.structure.end() && first->id == lesson.id;
     return is_first && rule == courses::rule_kind::with_previous ? courses::rule_kind::on_enrollment : rule;
 }
 
@@ -165,25 +166,27 @@ std::string numbered_title(const std::string& number, const std::string& title)
 }
 
 nlohmann::json lesson_table_row_json(
-    const page_translator& tr, const lesson_table_view& v, const lesson_table_row& row)
+    const page_translator& tr, const lesson_table_view& view, const lesson_table_row& row)
 {
-    const auto& l = *row.lesson;
-    const auto rule = rule_for(l, v.rules);
-    nlohmann::json out{{"lesson_id", l.id}, {"lesson_title", l.name()}, {"heading", numbered_lesson_title(l)},
-        {"lesson_path", path_of_course(v.course.id) + "/lessons/" + std::to_string(l.id)},
+    const auto& lesson = *row.lesson;
+    const auto rule = rule_for(lesson, view.rules);
+    nlohmann::json out{{"lesson_id", lesson.id}, {"lesson_title", lesson.name()},
+        {"heading", numbered_lesson_title(lesson)},
+        {"lesson_path", path_of_course(view.course.id) + "/lessons/" + std::to_string(lesson.id)},
         {"badge", lesson_badge_json(tr, row)}, {main_action_of(row), true},
-        {"rule", rule_cell_text(tr, effective_rule_kind(v.media, l, rule.rule), rule.days)},
+        {"rule", rule_cell_text(tr, effective_rule_kind(view.media, lesson, rule.rule), rule.days)},
         {"has_own_rule", rule.scope == "lesson"}, {"is_free", row.is_free},
-        {"own_date", unlock_date_text(tr, l.is_free ? std::nullopt : l.own_date)},
+        {"own_date", unlock_date_text(tr, lesson.is_free ? std::nullopt : lesson.own_date)},
         {"fails_for_visitors", row.fails_for_visitors}, {"is_disabled", row.is_disabled},
         {"awaits_video", row.videos.empty() && row.is_reported}};
     if (out.contains("offers_subscription"))
-        out["adding_effect"] = tr.text(effect_of_adding(v.media, subscription_of(v.media, *row.least_ready)));
-    if (!l.is_removed)
-        out["link"] = lesson_link_path(v.course.id, l.id);
+        out["adding_effect"] =
+            tr.text(effect_of_adding(view.media, subscription_of(view.media, *row.least_ready)));
+    if (!lesson.is_removed)
+        out["link"] = lesson_link_path(view.course.id, lesson.id);
     for (const auto* video : row.videos)
         out["videos"].push_back(
-            {{"caption", video_caption(v, *video)}, {"is_replacing", previous_video_plays(v, *video)}});
+            {{"caption", video_caption(view, *video)}, {"is_replacing", previous_video_plays(view, *video)}});
     if (row.least_ready)
         out.update({{"code", row.least_ready->boom_media}, {"poster", row.videos.front()->poster}});
     else if (row.waiting_students > 0)
@@ -193,30 +196,31 @@ nlohmann::json lesson_table_row_json(
 }
 
 nlohmann::json lesson_table_modules(
-    const page_translator& tr, const lesson_table_view& v, std::span<const lesson_table_row> rows)
+    const page_translator& tr, const lesson_table_view& view, std::span<const lesson_table_row> rows)
 {
     auto out = nlohmann::json::array();
     for (const auto& row : rows) {
-        const auto& l = *row.lesson;
-        const auto id = l.is_removed ? std::string() : std::to_string(l.module_id);
+        const auto& lesson = *row.lesson;
+        const auto id = lesson.is_removed ? std::string() : std::to_string(lesson.module_id);
         if (out.empty() || out.back()["module_id"] != id)
-            out.push_back({{"module_id", id}, {"module_rule", own_rule_text(tr, v, "module", l.module_id)},
-                {"module_title", numbered_module_title(l)},
-                {"module_date", unlock_date_text(tr, l.module_date)}});
-        out.back()["lessons"].push_back(lesson_table_row_json(tr, v, row));
+            out.push_back(
+                {{"module_id", id}, {"module_rule", own_rule_text(tr, view, "module", lesson.module_id)},
+                    {"module_title", numbered_module_title(lesson)},
+                    {"module_date", unlock_date_text(tr, lesson.module_date)}});
+        out.back()["lessons"].push_back(lesson_table_row_json(tr, view, row));
     }
     return out;
 }
 
 nlohmann::json lesson_table_figures(
-    const page_translator& tr, const lesson_table_view& v, const std::vector<lesson_table_row>& rows)
+    const page_translator& tr, const lesson_table_view& view, const std::vector<lesson_table_row>& rows)
 {
-    const auto ready = std::ranges::count(v.media.existing, video_status::ready, &media_part::status);
+    const auto ready = std::ranges::count(view.media.existing, video_status::ready, &media_part::status);
     std::vector<std::int64_t> awaiting_video;
     for (const auto& row : rows)
         if (row.videos.empty() && row.is_reported)
             awaiting_video.push_back(row.lesson->id);
-    const auto expected = std::ssize(v.media.existing) + std::ssize(awaiting_video);
+    const auto expected = std::ssize(view.media.existing) + std::ssize(awaiting_video);
     nlohmann::json out;
     if (awaiting_video.size() > 1)
         out["without_videos"] = {{"lesson_ids", awaiting_video},
@@ -228,21 +232,21 @@ nlohmann::json lesson_table_figures(
                             say("{ready} of {n} videos are ready"), expected, {{"ready", tr.number(ready)}});
     if (const auto n = std::ranges::count_if(rows, &lesson_table_row::needs_attention); n > 0)
         out["attention"] = tr.plural(say("{n} lesson needs attention"), say("{n} lessons need attention"), n);
-    out["course_rule"] = own_rule_text(tr, v, "course", v.course.id);
+    out["course_rule"] = own_rule_text(tr, view, "course", view.course.id);
     return out;
 }
 
 } // namespace
 
-std::string numbered_lesson_title(const lesson& l)
+std::string numbered_lesson_title(const lesson& lesson)
 {
-    const auto number = std::to_string(l.module_position) + "." + std::to_string(l.position);
-    return l.is_removed ? l.name() : numbered_title(number, l.name());
+    const auto number = std::to_string(lesson.module_position) + "." + std::to_string(lesson.position);
+    return lesson.is_removed ? lesson.name() : numbered_title(number, lesson.name());
 }
 
-std::string numbered_module_title(const lesson& l)
+std::string numbered_module_title(const lesson& lesson)
 {
-    return numbered_title(std::to_string(l.module_position) + ".", l.module_title);
+    return numbered_title(std::to_string(lesson.module_position) + ".", lesson.module_title);
 }
 
 nlohmann::json video_badge_json(const page_translator& tr, const media_part* video)
@@ -265,14 +269,14 @@ std::string lesson_table_query::path_in(std::int64_t course_id) const
 }
 
 nlohmann::json lesson_table_json(
-    const page_translator& tr, const lesson_table_view& v, const lesson_table_query& query)
+    const page_translator& tr, const lesson_table_view& view, const lesson_table_query& query)
 {
-    auto rows = lesson_table_rows(tr, v);
-    auto out = lesson_table_figures(tr, v, rows);
+    auto rows = lesson_table_rows(tr, view);
+    auto out = lesson_table_figures(tr, view, rows);
     const bool is_filtered = query.only_problems && out.contains("attention");
     if (is_filtered)
         std::erase_if(rows, [](const auto& row) { return !row.needs_attention(); });
-    out["has_move_targets"] = !lessons_without_videos(v.media).empty();
+    out["has_move_targets"] = !lessons_without_videos(view.media).empty();
     out["is_filtered"] = is_filtered;
 
     const auto found =
@@ -283,9 +287,9 @@ nlohmann::json lesson_table_json(
         const bool is_current = shown >= first && shown < first + size;
         out["pages"].push_back({{"range", std::to_string(first + 1) + "–" + std::to_string(first + size)},
             {"is_current", is_current},
-            {"path", lesson_table_query{rows[first].lesson->id, is_filtered}.path_in(v.course.id)}});
+            {"path", lesson_table_query{rows[first].lesson->id, is_filtered}.path_in(view.course.id)}});
         if (is_current)
-            out["modules"] = lesson_table_modules(tr, v, std::span(rows).subspan(first, size));
+            out["modules"] = lesson_table_modules(tr, view, std::span(rows).subspan(first, size));
     }
     out["has_pages"] = rows.size() > lessons_per_page;
     return out;

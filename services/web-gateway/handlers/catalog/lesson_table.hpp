@@ -31,11 +31,11 @@ struct lesson_table_query
 };
 
 nlohmann::json lesson_table_json(
-    const page_translator& tr, const lesson_table_view& v, const lesson_table_query& query);
+    const page_translator& tr, const lesson_table_view& view, const lesson_table_query& query);
 
 // The forms about videos show lessons and statuses as the table does. A null `video` is "No video".
-std::string numbered_lesson_title(const lesson& l);
-std::string numbered_module_title(const lesson& l);
+std::string numbered_lesson_title(const lesson& lesson);
+std::string numbered_module_title(const lesson& lesson);
 nlohmann::json video_badge_json(const page_translator& tr, const media_part* video);
 
 } // namespace coursegate::web_gateway

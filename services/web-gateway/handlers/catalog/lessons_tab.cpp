@@ -37,16 +37,16 @@ struct lessons_tab_view
 lessons_tab_view read_lessons_tab(
     db::transaction& tx, const gateway& app, const visitor& who, std::int64_t id)
 {
-    lessons_tab_view v;
-    v.table = read_lesson_table(tx, app, id);
-    v.sync_health = health_of_course(tx, id);
-    v.provider = provider_health_of(tx, id);
-    v.unenrolled = count_former_students(tx, std::vector{id})[id];
-    v.last_probe = probe_status_of(tx, id);
-    v.steps = load_setup_checklists(tx, {id}, who.user_id);
-    v.subscription = subscription_status_of(tx, id);
-    v.dependents = list_subscription_dependents(tx, id);
-    return v;
+    lessons_tab_view view;
+    view.table = read_lesson_table(tx, app, id);
+    view.sync_health = health_of_course(tx, id);
+    view.provider = provider_health_of(tx, id);
+    view.unenrolled = count_former_students(tx, std::vector{id})[id];
+    view.last_probe = probe_status_of(tx, id);
+    view.steps = load_setup_checklists(tx, {id}, who.user_id);
+    view.subscription = subscription_status_of(tx, id);
+    view.dependents = list_subscription_dependents(tx, id);
+    return view;
 }
 
 std::string missing_subscription_text(const page_translator& tr, const std::string& code)
@@ -56,10 +56,10 @@ std::string missing_subscription_text(const page_translator& tr, const std::stri
         {{"code", code}});
 }
 
-std::string_view subscription_dependents_text(const lessons_tab_view& v, const std::string& code)
+std::string_view subscription_dependents_text(const lessons_tab_view& view, const std::string& code)
 {
-    if (const auto found = std::ranges::find(v.dependents, code, &subscription_dependents::code);
-        found != v.dependents.end())
+    if (const auto found = std::ranges::find(view.dependents, code, &subscription_dependents::code);
+        found != view.dependents.end())
     {
         if (found->has_free_lessons)
             return say("Visitors watch free lessons through it. Keep it in Boomstream.");
@@ -72,67 +72,69 @@ std::string_view subscription_dependents_text(const lessons_tab_view& v, const s
 }
 
 std::string subscription_usage_text(
-    const page_translator& tr, const lessons_tab_view& v, const subscription_use& u)
+    const page_translator& tr, const lessons_tab_view& view, const subscription_use& usage)
 {
-    const auto lessons = static_cast<std::int64_t>(u.lessons.size());
-    if (std::ranges::count(v.table.missing_subscriptions, u.code) > 0)
-        return missing_subscription_text(tr, u.code);
+    const auto lessons = static_cast<std::int64_t>(usage.lessons.size());
+    if (std::ranges::count(view.table.missing_subscriptions, usage.code) > 0)
+        return missing_subscription_text(tr, usage.code);
     if (lessons == 0)
-        return tr.text(subscription_dependents_text(v, u.code));
-    if (u.kind.empty())
+        return tr.text(subscription_dependents_text(view, usage.code));
+    if (usage.kind.empty())
         return tr.text(say("The subscription type is unknown, so its videos cannot be unlocked."));
-    if (u.exposed_lesson_count > 0)
+    if (usage.exposed_lesson_count > 0)
         return tr.plural(
             say("One code unlocks all its videos in Boomstream ({n} lesson). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
             say("One code unlocks all its videos in Boomstream ({n} lessons). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
-            u.exposed_lesson_count);
-    return tr.text(u.kind == "single" ? say("Each student has a separate code for each video.")
-                                      : say("Used by one lesson, so its code unlocks nothing else."));
+            usage.exposed_lesson_count);
+    return tr.text(usage.kind == "single" ? say("Each student has a separate code for each video.")
+                                          : say("Used by one lesson, so its code unlocks nothing else."));
 }
 
-nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_view& v)
+nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_view& view)
 {
     auto out = nlohmann::json::array();
-    for (const auto& u : subscription_uses(v.table.media)) {
+    for (const auto& usage : subscription_uses(view.table.media)) {
         nlohmann::json one;
-        one["code"] = u.code;
-        const auto known = u.kind == "single" ? say("one video per code") : say("one code for all videos");
-        one["kind"] = tr.text(u.kind.empty() ? say("type unknown") : known);
-        one["is_default"] = u.is_default;
-        one["lessons"] = u.lessons.empty() ? ""
-                                           : tr.plural(say("{n} lesson"), say("{n} lessons"),
-                                                 static_cast<std::int64_t>(u.lessons.size()));
-        one["sentence"] = subscription_usage_text(tr, v, u);
+        one["code"] = usage.code;
+        const auto known =
+            usage.kind == "single" ? say("one video per code") : say("one code for all videos");
+        one["kind"] = tr.text(usage.kind.empty() ? say("type unknown") : known);
+        one["is_default"] = usage.is_default;
+        one["lessons"] = usage.lessons.empty() ? ""
+                                               : tr.plural(say("{n} lesson"), say("{n} lessons"),
+                                                     static_cast<std::int64_t>(usage.lessons.size()));
+        one["sentence"] = subscription_usage_text(tr, view, usage);
         out.push_back(std::move(one));
     }
     return out;
 }
 
 void add_course_notices(
-    nlohmann::json& data, const gateway& app, const visitor& who, const lessons_tab_view& v)
+    nlohmann::json& data, const gateway& app, const visitor& who, const lessons_tab_view& view)
 {
     const page_translator tr(app.pages, who);
-    const auto id = v.table.course.id;
-    if (v.unenrolled > 0 && rights_of(who, right::students).can_view(id))
+    const auto id = view.table.course.id;
+    if (view.unenrolled > 0 && rights_of(who, right::students).can_view(id))
         data["left"] = {
-            {"sentence", unenrolled_summary(tr, v.unenrolled)}, {"path", unenrolled_page_path(id)}};
+            {"sentence", unenrolled_summary(tr, view.unenrolled)}, {"path", unenrolled_page_path(id)}};
     data["problems"] = connection_problems(
-        tr, v.table.course.state == course_state::paused ? std::nullopt : v.sync_health, v.provider);
-    for (const auto& code : v.table.missing_subscriptions)
+        tr, view.table.course.state == course_state::paused ? std::nullopt : view.sync_health, view.provider);
+    for (const auto& code : view.table.missing_subscriptions)
         data["problems"].push_back(missing_subscription_text(tr, code));
-    if (v.sync_health && v.sync_health->grade_book_plan)
-        data["student_tokens"] = {{"plan", *v.sync_health->grade_book_plan}, {"address", app.urls.site},
+    if (view.sync_health && view.sync_health->grade_book_plan)
+        data["student_tokens"] = {{"plan", *view.sync_health->grade_book_plan}, {"address", app.urls.site},
             {"has_sign_in", app.urls.has_stepik_sign_in}};
-    if (!v.steps.empty() && rights_of(who, right::owner).can_edit(id))
-        data["first_steps"] = setup_checklist_json(tr, app, v.table.course, v.steps.front(), v.sync_health);
-    else if (v.subscription.needs_attention() &&
+    if (!view.steps.empty() && rights_of(who, right::owner).can_edit(id))
+        data["first_steps"] =
+            setup_checklist_json(tr, app, view.table.course, view.steps.front(), view.sync_health);
+    else if (view.subscription.needs_attention() &&
              rights_of(who, right::course).can_view(id)) // hiding the checklist does not hide this
-        data["exposed"] = subscription_summary(tr, v.subscription);
-    if (data["first_steps"].is_null() && !v.last_probe.summary.is_good() &&
+        data["exposed"] = subscription_summary(tr, view.subscription);
+    if (data["first_steps"].is_null() && !view.last_probe.summary.is_good() &&
         rights_of(who, right::owner).can_view(id))
-        data["failed_probe"] = probe_status_text(tr, v.last_probe);
+        data["failed_probe"] = probe_status_text(tr, view.last_probe);
 }
 
 std::string_view lessons_tab_message(const std::string& done)
@@ -157,24 +159,24 @@ async::task<http::response> render_lessons_tab(
     require_can_view(who, id);
     query_reader query(request);
     const lesson_table_query shown{query.id("lesson").value_or(0), query.text("show") == "problems"};
-    const auto v =
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, app, who, id); });
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, v.table.course, v.table.summary, "lessons", who);
+    auto data = course_header_json(app, view.table.course, view.table.summary, "lessons", who);
     data["wrong"] = error;
     if (const auto done = query.text("done")) {
         data["done"] = tr.text(lessons_tab_message(*done));
         if (*done == "connected_noted")
             data["note"] = tr.text(problem_message(credential_problem::learners_not_visible));
     }
-    add_course_notices(data, app, who, v);
-    if (!v.table.media.structure.empty())
-        data["lesson_table"] = lesson_table_json(tr, v.table, shown);
+    add_course_notices(data, app, who, view);
+    if (!view.table.media.structure.empty())
+        data["lesson_table"] = lesson_table_json(tr, view.table, shown);
     data["live_path"] = shown.path_in(id);
     data["site_url"] = app.urls.site;
-    data["has_api_key"] = v.table.api_key.has_value();
+    data["has_api_key"] = view.table.api_key.has_value();
     data["may_make_free"] = rights_of(who, right::free_access).can_edit(id);
-    data["subscriptions"] = subscriptions_json(tr, v);
+    data["subscriptions"] = subscriptions_json(tr, view);
     data["has_subscriptions"] = !data["subscriptions"].empty();
     co_return render_admin_page(
         app, who, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);

@@ -66,15 +66,15 @@ nlohmann::json rows_report(const std::vector<media_part>& rows, const media_plan
 nlohmann::json outcome_counts_json(const media_plan& plan)
 {
     nlohmann::json out;
-    for (const auto o :
+    for (const auto outcome :
         {media_outcome::added, media_outcome::changed, media_outcome::unchanged, media_outcome::refused})
-        out[std::string(to_string(o))] =
-            std::count_if(plan.rows.begin(), plan.rows.end(), [&](const auto& r) { return r.outcome == o; });
+        out[std::string(to_string(outcome))] = std::count_if(
+            plan.rows.begin(), plan.rows.end(), [&](const auto& r) { return r.outcome == outcome; });
     std::set<std::pair<std::int64_t, int>> stay;
     for (const auto& m : plan.to_write)
         stay.emplace(m.lesson_id, m.part);
     out["removed"] = std::count_if(plan.to_remove.begin(), plan.to_remove.end(),
-        [&](const media_part& m) { return !stay.contains({m.lesson_id, m.part}); });
+        [&](const media_part& video) { return !stay.contains({video.lesson_id, video.part}); });
     out["changed_lessons"] = plan.changed_lessons;
     return out;
 }
@@ -202,11 +202,12 @@ async::task<http::response> put_lesson_media_route(gateway& app, api_call& call)
         out["changed"] = !plan.changed_lessons.empty();
         out["parts"] = nlohmann::json::array();
         std::vector<std::string> used;
-        for (const auto& m : media.existing) {
-            if (m.lesson_id != lesson_id)
+        for (const auto& video : media.existing) {
+            if (video.lesson_id != lesson_id)
                 continue;
-            out["parts"].push_back(json_of(m));
-            if (const auto& code = m.subscription_code ? m.subscription_code : media.default_subscription)
+            out["parts"].push_back(json_of(video));
+            if (const auto& code =
+                    video.subscription_code ? video.subscription_code : media.default_subscription)
                 used.push_back(*code);
         }
         out["subscriptions"] = nlohmann::json::array();

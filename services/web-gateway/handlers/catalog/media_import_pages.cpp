@@ -67,7 +67,7 @@ input::error_message add_rows_error(
         return {};
     const auto& error = *added.rows[*bad].reason;
     const auto holder = std::find_if(media.existing.begin(), media.existing.end(),
-        [&](const media_part& m) { return m.boom_media == rows[*bad].boom_media; });
+        [&](const media_part& video) { return video.boom_media == rows[*bad].boom_media; });
     if (error.field() != "boom_media" || holder == media.existing.end())
         return row_error_message(error);
     const auto title = lesson_title(lessons_by_id(media), holder->lesson_id);
@@ -105,48 +105,50 @@ media_import_plan plan_media_import(const media_catalog& media, const media_tabl
 
 // The title in Boomstream, else the code.
 std::string previewed_video_name(
-    const media_view& v, const subscription_lookup& at_boomstream, const std::string& code)
+    const media_view& view, const subscription_lookup& at_boomstream, const std::string& code)
 {
     for (const auto& [subscription, listed] : at_boomstream.subscriptions)
         if (listed.videos)
             for (const auto& video : *listed.videos)
                 if (video.code == code && !video.title.empty())
                     return video.title;
-    const auto stored = v.boomstream_titles.find(code);
-    return stored == v.boomstream_titles.end() || stored->second.empty() ? code : stored->second;
+    const auto stored = view.boomstream_titles.find(code);
+    return stored == view.boomstream_titles.end() || stored->second.empty() ? code : stored->second;
 }
 
 // "Loops.mp4 · Part two". Codes are added where nothing else shows how it differs from `other`, the other side of the change.
-std::string format_video(const media_view& v, const subscription_lookup& at_boomstream, const media_part& m,
-    const media_part& other)
+std::string format_video(const media_view& view, const subscription_lookup& at_boomstream,
+    const media_part& video, const media_part& other)
 {
-    const auto name = previewed_video_name(v, at_boomstream, m.boom_media);
+    const auto name = previewed_video_name(view, at_boomstream, video.boom_media);
     auto out = name;
-    if (!m.title.empty() && m.title != name)
-        out += " · " + m.title;
-    if (m.boom_media != other.boom_media && name == previewed_video_name(v, at_boomstream, other.boom_media))
-        out += " · " + m.boom_media;
-    if (m.boom_media == other.boom_media && subscription_of(v.media, m) != subscription_of(v.media, other))
-        out += " · " + subscription_of(v.media, m).value_or("–");
+    if (!video.title.empty() && video.title != name)
+        out += " · " + video.title;
+    if (video.boom_media != other.boom_media &&
+        name == previewed_video_name(view, at_boomstream, other.boom_media))
+        out += " · " + video.boom_media;
+    if (video.boom_media == other.boom_media &&
+        subscription_of(view.media, video) != subscription_of(view.media, other))
+        out += " · " + subscription_of(view.media, video).value_or("–");
     return out;
 }
 
-nlohmann::json exposure_warnings(const page_translator& tr, const media_view& v, const media_import_plan& p,
-    const subscription_lookup& at_boomstream)
+nlohmann::json exposure_warnings(const page_translator& tr, const media_view& view,
+    const media_import_plan& import_plan, const subscription_lookup& at_boomstream)
 {
-    auto media = v.media; // the type of a subscription that is new to the course is not stored yet
+    auto media = view.media; // the type of a subscription that is new to the course is not stored yet
     for (const auto& [code, reported] : at_boomstream.subscriptions)
         if (!reported.kind.empty())
             media.kinds[code] = reported.kind;
     auto out = nlohmann::json::array();
-    for (const auto& u : subscriptions_exposed_by(media, p.plan))
+    for (const auto& usage : subscriptions_exposed_by(media, import_plan.plan))
         out.push_back({{"sentence",
             tr.plural(
                 say("{n} lesson will share the subscription {code}: anyone who passes one can also watch the "
                     "others in Boomstream."),
                 say("{n} lessons will share the subscription {code}: anyone who passes one can also watch the "
                     "others in Boomstream."),
-                u.exposed_lesson_count, {{"code", u.code}})}});
+                usage.exposed_lesson_count, {{"code", usage.code}})}});
     return out;
 }
 
@@ -196,97 +198,101 @@ void add_row_counts(nlohmann::json& data, const page_translator& tr, int unchang
             tr.plural(say("{n} row is unchanged."), say("{n} rows are unchanged."), unchanged);
 }
 
-void add_student_counts(nlohmann::json& data, const page_translator& tr, const media_import_plan& p)
+void add_student_counts(nlohmann::json& data, const page_translator& tr, const media_import_plan& import_plan)
 {
-    if (p.students_losing > 0)
+    if (import_plan.students_losing > 0)
         data["losing"] = tr.plural(say("Removing takes a video from {n} student at once."),
-            say("Removing takes a video from {n} students at once."), p.students_losing);
-    if (p.students_switching > 0)
+            say("Removing takes a video from {n} students at once."), import_plan.students_losing);
+    if (import_plan.students_switching > 0)
         data["switching"] = tr.plural(say("{n} student will get another video in place of the current one."),
-            say("{n} students will get another video in place of the current one."), p.students_switching);
+            say("{n} students will get another video in place of the current one."),
+            import_plan.students_switching);
 }
 
-http::response render_media_diff(gateway& app, const visitor& who, const media_view& v,
-    const std::string& text, const media_table& table, const media_import_plan& p,
+http::response render_media_diff(gateway& app, const visitor& who, const media_view& view,
+    const std::string& text, const media_table& table, const media_import_plan& preview,
     const subscription_lookup& at_boomstream, const unlisted_videos& unlisted)
 {
     const page_translator tr(app.pages, who);
-    const auto lessons = lessons_by_id(v.media);
+    const auto lessons = lessons_by_id(view.media);
     std::map<std::pair<std::int64_t, int>, const media_part*> before;
-    for (const auto& m : v.media.existing)
+    for (const auto& m : view.media.existing)
         before.emplace(std::pair(m.lesson_id, m.part), &m);
-
-    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
-    data["media_path"] = path_of_media(v.course.id);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    data["media_path"] = path_of_media(view.course.id);
     data["table"] = text;
-    data["mark"] = media_fingerprint(v.media);
-    data["understood"] = media_table_text(tr, p.valid_rows); // lessons by ID: a title may have moved by then
+    data["mark"] = media_fingerprint(view.media);
+    data["understood"] = media_table_text(tr, preview.valid_rows); // by lesson ID: a title may move meanwhile
     data["bad"] = nlohmann::json::array();
     data["changes"] = nlohmann::json::array();
     int unchanged = 0;
     std::set<std::string_view> adding_effects;
     std::set<std::pair<std::int64_t, int>> named;
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
-        const auto& m = table.rows[i];
+        const auto& video = table.rows[i];
         nlohmann::json one;
         one["line"] = table.lines[i];
-        if (!p.errors[i].empty()) {
-            one["sentence"] = translate_error(app.pages, who.language, p.errors[i]);
+        if (!preview.errors[i].empty()) {
+            one["sentence"] = translate_error(app.pages, who.language, preview.errors[i]);
             if (table.errors[i].empty()) {
-                one["lesson_id"] = m.lesson_id;
-                one["code"] = m.boom_media;
+                one["lesson_id"] = video.lesson_id;
+                one["code"] = video.boom_media;
             }
             data["bad"].push_back(std::move(one));
             continue;
         }
-        named.emplace(m.lesson_id, m.part);
-        if (p.outcomes[i] == media_outcome::unchanged) {
+        named.emplace(video.lesson_id, video.part);
+        if (preview.outcomes[i] == media_outcome::unchanged) {
             ++unchanged;
             continue;
         }
-        one["lesson_id"] = m.lesson_id;
-        one["lesson_title"] = lesson_title(lessons, m.lesson_id);
-        one["part"] = m.part;
-        const auto old = before.find({m.lesson_id, m.part});
-        one["before"] = old == before.end() ? std::string() : format_video(v, at_boomstream, *old->second, m);
-        one["after"] = format_video(v, at_boomstream, m, old == before.end() ? m : *old->second);
+        one["lesson_id"] = video.lesson_id;
+        one["lesson_title"] = lesson_title(lessons, video.lesson_id);
+        one["part"] = video.part;
+        const auto old = before.find({video.lesson_id, video.part});
+        one["before"] =
+            old == before.end() ? std::string() : format_video(view, at_boomstream, *old->second, video);
+        one["after"] = format_video(view, at_boomstream, video, old == before.end() ? video : *old->second);
         one["outcome"] = tr.text(old == before.end() ? say("added") : say("changed"));
-        auto error = at_boomstream.video_problem(v.media, m);
-        if (unlisted.addable.contains(m.boom_media)) {
-            if (subscription_of(v.media, m))
+        auto error = at_boomstream.video_problem(view.media, video);
+        if (unlisted.addable.contains(video.boom_media)) {
+            if (subscription_of(view.media, video))
                 error = say("Saving adds this video to the subscription.");
-            adding_effects.insert(effect_of_adding(v.media, subscription_of(v.media, m)));
+            adding_effects.insert(effect_of_adding(view.media, subscription_of(view.media, video)));
         }
         one["fault"] = error.empty() ? std::string() : tr.text(error);
         data["changes"].push_back(std::move(one));
     }
     int gone = 0;
-    if (p.may_save) // with a bad row it is not yet clear what should be removed
-        for (const auto& m : v.media.existing) {
-            if (named.contains({m.lesson_id, m.part}))
+    if (preview.may_save) // with a bad row it is not yet clear what should be removed
+        for (const auto& video : view.media.existing) {
+            if (named.contains({video.lesson_id, video.part}))
                 continue;
             ++gone;
-            data["changes"].push_back({{"lesson_id", m.lesson_id},
-                {"lesson_title", lesson_title(lessons, m.lesson_id)}, {"part", m.part},
-                {"before", format_video(v, at_boomstream, m, m)}, {"outcome", tr.text(say("removed"))}});
+            data["changes"].push_back(
+                {{"lesson_id", video.lesson_id}, {"lesson_title", lesson_title(lessons, video.lesson_id)},
+                    {"part", video.part}, {"before", format_video(view, at_boomstream, video, video)},
+                    {"outcome", tr.text(say("removed"))}});
         }
-    sort_changes(data, tr, v.media, gone > 0);
+    sort_changes(data, tr, view.media, gone > 0);
     data["takes_away"] = gone > 0;
     data["gone"] = tr.plural(say("{n} course video is missing from the table."),
         say("{n} course videos are missing from the table."), gone);
-    data["may_add"] = p.may_add && gone > 0;
-    data["not_added"] =
-        p.add_error.empty() ? std::string() : translate_error(app.pages, who.language, p.add_error);
-    data["exposing"] = exposure_warnings(tr, v, p, at_boomstream);
+    data["may_add"] = preview.may_add && gone > 0;
+    data["not_added"] = preview.add_error.empty()
+                            ? std::string()
+                            : translate_error(app.pages, who.language, preview.add_error);
+    data["exposing"] = exposure_warnings(tr, view, preview, at_boomstream);
     for (const auto effect : adding_effects)
         data["exposing"].push_back({{"sentence", tr.text(effect)}});
     data["adds_to_subscription"] = !adding_effects.empty();
     data["unused"] = unused_columns_text(tr, table);
     add_row_counts(data, tr, unchanged);
-    add_student_counts(data, tr, p);
-    data["may_save"] = p.may_save && !p.plan.changed_lessons.empty();
-    data["nothing_to_do"] = p.may_save && p.plan.changed_lessons.empty();
-    return render_admin_page(app, who, courses_path, "media_change", std::move(data), p.may_save ? 200 : 422);
+    add_student_counts(data, tr, preview);
+    data["may_save"] = preview.may_save && !preview.plan.changed_lessons.empty();
+    data["nothing_to_do"] = preview.may_save && preview.plan.changed_lessons.empty();
+    return render_admin_page(
+        app, who, courses_path, "media_change", std::move(data), preview.may_save ? 200 : 422);
 }
 
 // Pasted, or a file.
@@ -308,12 +314,12 @@ media_table_input parse_media_form(const http::request& request)
         out.text = file.empty() ? f.text("table") : table_to_text(input::read_table(file, max_media_rows));
         return out;
     }
-    auto f = submitted_form(request, form::signed_in_limits);
-    out.step = f.text("step");
-    out.text = f.text("table");
-    out.fingerprint = f.text_or("mark", "");
-    out.adds_to_subscription = f.text_or("add_to_subscription", "") == "on";
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    out.step = submitted.text("step");
+    out.text = submitted.text("table");
+    out.fingerprint = submitted.text_or("mark", "");
+    out.adds_to_subscription = submitted.text_or("add_to_subscription", "") == "on";
+    submitted.reject_unread_fields();
     return out;
 }
 
@@ -329,61 +335,63 @@ enum class save_outcome
 // Throws input::table_error.
 async::task<void> add_previewed_videos(gateway& app, std::int64_t course_id, const media_table_input& sent)
 {
-    media_view v;
-    const auto p = co_await app.db.snapshot([&](db::transaction& tx) {
-        v = read_media_view(tx, app, course_id);
-        return plan_media_import(v.media, read_media_table(sent.text, v.media));
+    media_view view;
+    const auto import_plan = co_await app.db.snapshot([&](db::transaction& tx) {
+        view = read_media_view(tx, app, course_id);
+        return plan_media_import(view.media, read_media_table(sent.text, view.media));
     });
-    if (!p.may_save || media_fingerprint(v.media) != sent.fingerprint)
+    if (!import_plan.may_save || media_fingerprint(view.media) != sent.fingerprint)
         co_return;
-    const auto unlisted = co_await find_unlisted_videos(app, v, p.plan.to_write);
-    co_await add_to_subscriptions(app, v, unlisted);
+    const auto unlisted = co_await find_unlisted_videos(app, view, import_plan.plan.to_write);
+    co_await add_to_subscriptions(app, view, unlisted);
 }
 
 async::task<http::response> preview_media_changes(
     gateway& app, const visitor& who, std::int64_t course_id, std::string text)
 {
-    media_view v;
+    media_view view;
     media_table table;
     input::error_message wrong;
     // Parse the table on a database thread: a long table would block the event loop.
     co_await app.db.snapshot([&](db::transaction& tx) {
-        v = read_media_view(tx, app, course_id);
-        if (v.media.structure.empty()) {
+        view = read_media_view(tx, app, course_id);
+        if (view.media.structure.empty()) {
             wrong.text = say(
                 "The lessons of this course have not been synced from Stepik yet. Try again in a minute.");
             return;
         }
         try {
-            table = read_media_table(text, v.media);
+            table = read_media_table(text, view.media);
         }
-        catch (const input::table_error& f) {
-            wrong = f.message();
+        catch (const input::table_error& error) {
+            wrong = error.message();
         }
     });
     if (!wrong.empty())
-        co_return render_media_import(app, who, v, text, translate_error(app.pages, who.language, wrong));
-    auto plan = [&] { return plan_media_import(v.media, table); };
-    auto p = co_await app.user_limits.offload_if_large(text.size(), plan);
-    const auto unlisted = co_await find_unlisted_videos(app, v, p.plan.to_write);
-    v.media.missing_videos = unlisted.missing;
-    v.boomstream_titles.insert(unlisted.titles.begin(), unlisted.titles.end());
+        co_return render_media_import(app, who, view, text, translate_error(app.pages, who.language, wrong));
+    auto plan = [&] { return plan_media_import(view.media, table); };
+    auto import_plan = co_await app.user_limits.offload_if_large(text.size(), plan);
+    const auto unlisted = co_await find_unlisted_videos(app, view, import_plan.plan.to_write);
+    view.media.missing_videos = unlisted.missing;
+    view.boomstream_titles.insert(unlisted.titles.begin(), unlisted.titles.end());
     if (!unlisted.missing.empty())
-        p = co_await app.user_limits.offload_if_large(text.size(), plan);
+        import_plan = co_await app.user_limits.offload_if_large(text.size(), plan);
     co_await app.db.snapshot([&](db::transaction& tx) {
-        const auto loss = video_loss_of(p.plan);
-        p.students_losing = count_video_holders(tx, course_id, loss.removed);
-        p.students_switching = count_video_holders(tx, course_id, loss.replaced);
+        const auto loss = video_loss_of(import_plan.plan);
+        import_plan.students_losing = count_video_holders(tx, course_id, loss.removed);
+        import_plan.students_switching = count_video_holders(tx, course_id, loss.replaced);
     });
-    auto at_boomstream = co_await fetch_used_subscriptions(app, v, p.plan.to_write);
-    if (v.api_key && !subscriptions_exposed_by(v.media, p.plan).empty())
+    auto at_boomstream = co_await fetch_used_subscriptions(app, view, import_plan.plan.to_write);
+    if (view.api_key && !subscriptions_exposed_by(view.media, import_plan.plan).empty())
     { // only that warning needs the types
-        const auto all = co_await app.checks.boomstream.list_subscriptions(*v.api_key);
+        const auto all = co_await app.checks.boomstream.list_subscriptions(*view.api_key);
         for (const auto& listed : all.subscriptions)
             if (at_boomstream.subscriptions.contains(listed.code))
                 at_boomstream.subscriptions.at(listed.code).kind = listed.type;
     }
-    auto show = [&] { return render_media_diff(app, who, v, text, table, p, at_boomstream, unlisted); };
+    auto show = [&] {
+        return render_media_diff(app, who, view, text, table, import_plan, at_boomstream, unlisted);
+    };
     co_return co_await app.user_limits.offload_if_large(text.size(), show);
 }
 
@@ -400,21 +408,21 @@ async::task<http::response> media_import_form(gateway& app, http::request& reque
         auto read = [&] { return parse_media_form(request); };
         sent = co_await app.user_limits.parse_body(request, read);
     }
-    catch (const input::table_error& f) {
-        wrong = translate_error(app.pages, who.language, f.message());
+    catch (const input::table_error& error) {
+        wrong = translate_error(app.pages, who.language, error.message());
     }
     if (sent.step == "save" || sent.step == "add") {
         const bool is_whole = sent.step == "save";
         const auto by = who.as_actor(request);
         auto body = [&](db::transaction& tx) {
-            const auto c = require_course(tx, id, "course");
+            const auto course = require_course(tx, id, "course");
             lock_course(tx, id);
-            const auto media = load_media_catalog(tx, c);
+            const auto media = load_media_catalog(tx, course);
             if (media_fingerprint(media) != sent.fingerprint)
                 return save_outcome::conflict;
             const auto p = plan_media_import(media, read_media_table(sent.text, media));
             if (!p.may_save ||
-                put_media(tx, by, c, p.valid_rows, std::nullopt, false, is_whole).first_refused())
+                put_media(tx, by, course, p.valid_rows, std::nullopt, false, is_whole).first_refused())
                 return save_outcome::not_savable;
             return save_outcome::done;
         };
@@ -442,14 +450,14 @@ async::task<http::response> media_csv(gateway& app, http::request& request, cons
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v =
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     const page_translator tr(app.pages, who);
     const csv_writer csv(tr.language());
     auto out = csv.format_row({tr.text(say("Lesson")), tr.text(say("Stepik lesson ID")), tr.text(say("Part")),
         tr.text(say("Video code")), tr.text(say("Subscription")), tr.text(say("Video title"))});
     std::map<std::int64_t, std::vector<media_part>> parts;
-    for (const auto& m : v.media.existing)
+    for (const auto& m : view.media.existing)
         parts[m.lesson_id].push_back(m);
     const auto add = [&](std::int64_t lesson_id, const std::string& title) {
         for (const auto& m : parts[lesson_id])
@@ -457,11 +465,11 @@ async::task<http::response> media_csv(gateway& app, http::request& request, cons
                 m.subscription_code.value_or(""), m.title});
         parts.erase(lesson_id);
     };
-    for (const auto& l : v.media.structure)
-        if (!l.is_removed && !parts.contains(l.id))
-            out += csv.format_row({l.title, std::to_string(l.id), "1", "", "", ""});
+    for (const auto& lesson : view.media.structure)
+        if (!lesson.is_removed && !parts.contains(lesson.id))
+            out += csv.format_row({lesson.title, std::to_string(lesson.id), "1", "", "", ""});
         else
-            add(l.id, l.title);
+            add(lesson.id, lesson.title);
     while (!parts.empty()) // videos of unknown lessons: an upload removes what the file does not name
         add(parts.begin()->first, "");
     const auto by = who.as_actor(request);

@@ -22,25 +22,25 @@ media_view read_media_view(db::transaction& tx, const gateway& app, std::int64_t
     return out;
 }
 
-const lesson& require_course_lesson(const media_view& v, std::int64_t lesson_id)
+const lesson& require_course_lesson(const media_view& view, std::int64_t lesson_id)
 {
-    const auto found = std::ranges::find(v.media.structure, lesson_id, &lesson::id);
-    if (found == v.media.structure.end())
+    const auto found = std::ranges::find(view.media.structure, lesson_id, &lesson::id);
+    if (found == view.media.structure.end())
         throw request_error(error_kind::not_found, slug::lesson_not_found, "Lesson not found.", "lesson_id");
     return *found;
 }
 
-std::string video_caption(const media_view& v, const media_part& video)
+std::string video_caption(const media_view& view, const media_part& video)
 {
-    const auto found = v.boomstream_titles.find(video.boom_media);
-    const auto& title = found == v.boomstream_titles.end() ? video.title : found->second;
+    const auto found = view.boomstream_titles.find(video.boom_media);
+    const auto& title = found == view.boomstream_titles.end() ? video.title : found->second;
     return (title.empty() ? video.boom_media : title) +
            (video.seconds ? " · " + format_video_time(*video.seconds) : "");
 }
 
-bool previous_video_plays(const media_view& v, const media_part& video)
+bool previous_video_plays(const media_view& view, const media_part& video)
 {
-    return video.awaits_replacement() && v.missing_subscriptions.empty();
+    return video.awaits_replacement() && view.missing_subscriptions.empty();
 }
 
 std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& done)

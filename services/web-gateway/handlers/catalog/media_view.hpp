@@ -27,13 +27,13 @@ struct media_view
 media_view read_media_view(db::transaction& tx, const gateway& app, std::int64_t course_id);
 
 // Throws `request_error` (lesson_not_found).
-const lesson& require_course_lesson(const media_view& v, std::int64_t lesson_id);
+const lesson& require_course_lesson(const media_view& view, std::int64_t lesson_id);
 
 // "Working with text · 11:05". The title is the one in Boomstream, by which an author notices a wrong video.
-std::string video_caption(const media_view& v, const media_part& video);
+std::string video_caption(const media_view& view, const media_part& video);
 
 // False while a subscription is missing, because it may be that of the previous video.
-bool previous_video_plays(const media_view& v, const media_part& video);
+bool previous_video_plays(const media_view& view, const media_part& video);
 
 // Where the forms about videos are sent.
 std::string path_of_media(std::int64_t course_id);

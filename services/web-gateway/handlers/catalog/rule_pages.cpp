@@ -71,11 +71,11 @@ nlohmann::json select_option(const std::string& value, const std::string& name, 
     return {{"value", value}, {"name", name}, {"chosen", is_chosen}};
 }
 
-void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const rules_view& v,
+void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const rules_view& view,
     const rule_input& entered, const staff_rights& may)
 {
     data["place"] = entered.scope_key;
-    data["where"] = scope_label(tr, v.media, entered.scope, entered.scope_id);
+    data["where"] = scope_label(tr, view.media, entered.scope, entered.scope_id);
     data["rules"] = nlohmann::json::array();
     data["rules"].push_back(
         select_option("default", tr.text(say("use the inherited rule")), entered.name == "default"));
@@ -89,13 +89,13 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
     data["reason"] = entered.reason;
 }
 
-http::response render_rule_form(gateway& app, const visitor& who, const rules_view& v,
+http::response render_rule_form(gateway& app, const visitor& who, const rules_view& view,
     const rule_input& entered, const std::string& wrong)
 {
-    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
-    data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
+    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
     data["wrong"] = wrong;
-    add_rule_form_data(data, page_translator(app.pages, who), v, entered, rights_of(who));
+    add_rule_form_data(data, page_translator(app.pages, who), view, entered, rights_of(who));
     return render_admin_page(
         app, who, courses_path, "course_rule", std::move(data), wrong.empty() ? 200 : 422);
 }
@@ -110,12 +110,12 @@ void lock_what_rule_unlocked(
     lock_lessons(tx, by, course_id, compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0));
 }
 
-http::response render_rule_impact(gateway& app, const visitor& who, const rules_view& v,
+http::response render_rule_impact(gateway& app, const visitor& who, const rules_view& view,
     const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
-    data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
+    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;
     data["days"] = entered.days;
@@ -123,11 +123,11 @@ http::response render_rule_impact(gateway& app, const visitor& who, const rules_
     const auto what = entered.rule ? rule_label(tr, entered.rule->rule, entered.rule->days)
                                    : tr.text(say("use the inherited rule"));
     data["change"] = tr.text(say("{where}: {rule}"),
-        {{"where", scope_label(tr, v.media, entered.scope, entered.scope_id)}, {"rule", what}});
+        {{"where", scope_label(tr, view.media, entered.scope, entered.scope_id)}, {"rule", what}});
     data["has_future_dates"] = std::ranges::any_of(
-        v.media.structure, [](const lesson& listed) { return listed.not_before() > base::now(); });
-    add_lock_offer(data, tr, who, v.course.id, gains);
-    add_impact_data(data, tr, v.media, gains, links, visible_names_limit(who, v.course.id) > 0);
+        view.media.structure, [](const lesson& listed) { return listed.not_before() > base::now(); });
+    add_lock_offer(data, tr, who, view.course.id, gains);
+    add_impact_data(data, tr, view.media, gains, links, visible_names_limit(who, view.course.id) > 0);
     return render_admin_page(app, who, courses_path, "rule_impact", std::move(data));
 }
 
@@ -157,15 +157,15 @@ async::task<http::response> rules_page(gateway& app, http::request& request, con
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v = co_await app.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
     rule_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
     current.name = current.scope == "course" ? "on_pass" : "default";
-    for (const auto& r : v.rules)
-        if (r.scope == current.scope && r.scope_id == current.scope_id) {
-            current.name = to_string(r.rule);
-            current.days = r.days ? std::to_string(*r.days) : "";
+    for (const auto& rule : view.rules)
+        if (rule.scope == current.scope && rule.scope_id == current.scope_id) {
+            current.name = to_string(rule.rule);
+            current.days = rule.days ? std::to_string(*rule.days) : "";
         }
-    co_return render_rule_form(app, who, v, current, "");
+    co_return render_rule_form(app, who, view, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the
@@ -174,13 +174,13 @@ async::task<http::response> rule_form(gateway& app, http::request& request, cons
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request);
-    const bool saves = f.text("step") == "save";
-    const bool locks = read_lock_option(f, who, id);
-    rule_input entered{parse_rule_scope(f.text("place"), id)};
-    entered.reason = f.text_or("reason", "");
-    entered.name = f.text("rule");
-    entered.days = f.text("days");
+    auto submitted = submitted_form(request);
+    const bool saves = submitted.text("step") == "save";
+    const bool locks = read_lock_option(submitted, who, id);
+    rule_input entered{parse_rule_scope(submitted.text("place"), id)};
+    entered.reason = submitted.text_or("reason", "");
+    entered.name = submitted.text("rule");
+    entered.days = submitted.text("days");
     std::optional<request_error> wrong;
     try {
         validate_rule_input(entered, id);
@@ -190,34 +190,34 @@ async::task<http::response> rule_form(gateway& app, http::request& request, cons
     catch (const request_error& error) {
         wrong = error;
     }
-    f.reject_unread_fields();
+    submitted.reject_unread_fields();
     auto load = [&](db::transaction& tx) { return load_rules_view(tx, id); };
     if (!wrong && !saves) {
         const bool sees_everybody = rights_of(who).sees_all;
-        rules_view v;
+        rules_view view;
         rule_impact gains;
         site::contact_links links;
         co_await app.db.snapshot([&](db::transaction& tx) {
-            v = load_rules_view(tx, id);
-            const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
+            view = load_rules_view(tx, id);
+            const auto after = replace_rule(view.rules, entered.scope, entered.scope_id, entered.rule);
             gains = compute_rule_impact(
-                tx, v.course, v.media, v.rules, after, sees_everybody, visible_names_limit(who, id));
+                tx, view.course, view.media, view.rules, after, sees_everybody, visible_names_limit(who, id));
             links = {tx, who, gains.people, &affected_person::user_id};
         });
-        co_return render_rule_impact(app, who, v, entered, gains, links);
+        co_return render_rule_impact(app, who, view, entered, gains, links);
     }
     if (!wrong) {
         auto by = who.as_actor(request);
         if (!entered.reason.empty())
             by.why = entered.reason;
         auto body = [&](db::transaction& tx) {
-            const auto c = require_course(tx, id, "course");
+            const auto course = require_course(tx, id, "course");
             if (locks)
                 lock_what_rule_unlocked(tx, by, id, entered);
             if (entered.rule)
-                put_rule(tx, by, c, *entered.rule);
+                put_rule(tx, by, course, *entered.rule);
             else
-                remove_rule(tx, by, c, entered.scope, entered.scope_id);
+                remove_rule(tx, by, course, entered.scope, entered.scope_id);
         };
         try {
             co_await app.db.transact(body);
@@ -226,12 +226,12 @@ async::task<http::response> rule_form(gateway& app, http::request& request, cons
             wrong = error;
         }
     }
-    const auto v = co_await app.db.snapshot(load);
+    const auto view = co_await app.db.snapshot(load);
     if (!wrong)
-        co_return http::response::redirect(path_of_rule_scope(v.course.id, v.media, entered, "rule"));
+        co_return http::response::redirect(path_of_rule_scope(view.course.id, view.media, entered, "rule"));
     who.refused_field = wrong->field();
     const auto sentence = page_translator(app.pages, who).text(rule_error_message(*wrong));
-    co_return render_rule_form(app, who, v, entered, sentence);
+    co_return render_rule_form(app, who, view, entered, sentence);
 }
 
 async::task<http::response> rule_impact_route(gateway& app, api_call& call)

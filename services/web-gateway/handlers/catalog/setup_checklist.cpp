@@ -27,16 +27,17 @@ struct checklist_step
     std::string hint{};
 };
 
-checklist_step connection_step(const page_translator& tr, const course& c,
+checklist_step connection_step(const page_translator& tr, const course& course,
     const std::optional<course_health>& reading, const probe_status& test)
 {
-    const auto keys_path = "/admin/courses/connect?course=" + std::to_string(c.id);
+    const auto keys_path = "/admin/courses/connect?course=" + std::to_string(course.id);
     if (reading && reading->token_state != stepik_token_state::ok &&
         reading->token_state != stepik_token_state::unknown)
         return {tr.text(say("Stepik rejected the API keys")), keys_path, say("Check API keys")};
-    if (!c.has_boomstream_key)
+    if (!course.has_boomstream_key)
         return {tr.text(say("The Boomstream API key is missing")), keys_path, say("Add API key")};
-    checklist_step out{probe_status_text(tr, test), "/admin/courses/" + std::to_string(c.id) + "/probe", {}};
+    checklist_step out{
+        probe_status_text(tr, test), "/admin/courses/" + std::to_string(course.id) + "/probe", {}};
     if (test.is_running)
         return out;
     out.is_critical = !test.summary.is_good();
@@ -50,18 +51,18 @@ checklist_step connection_step(const page_translator& tr, const course& c,
 }
 
 checklist_step videos_checklist_step(
-    const page_translator& tr, const std::string& path, const setup_checklist& s)
+    const page_translator& tr, const std::string& path, const setup_checklist& checklist)
 {
     checklist_step out;
     out.path = path + "/media/select";
-    if (s.lessons == 0) {
+    if (checklist.lessons == 0) {
         out.sentence = tr.text(say("Videos: syncing lessons from Stepik…"));
         return out;
     }
     out.sentence = tr.text(say("Videos: added to {n} of {all} lessons"),
-        {{"n", tr.number(s.with_video)}, {"all", tr.number(s.lessons)}});
-    out.is_done = s.with_video == s.lessons;
-    out.is_begun = s.with_video > 0;
+        {{"n", tr.number(checklist.with_video)}, {"all", tr.number(checklist.lessons)}});
+    out.is_done = checklist.with_video == checklist.lessons;
+    out.is_begun = checklist.with_video > 0;
     out.action = say("Select videos");
     return out;
 }
@@ -80,27 +81,28 @@ checklist_step subscription_checklist_step(
 
 // We do not read the lessons' texts, so the step is done when a student comes by a link.
 checklist_step links_checklist_step(
-    const page_translator& tr, const std::string& path, const setup_checklist& s)
+    const page_translator& tr, const std::string& path, const setup_checklist& checklist)
 {
     checklist_step out{tr.text(say("Put the links into your lessons")), path + "#lessons", say("Show links"),
-        s.has_used_link};
+        checklist.has_used_link};
     out.hint = tr.text(say(
         "With a link in the Stepik lesson, a video unlocks in seconds. This step is done when a student opens one."));
     return out;
 }
 
 // Without sign-in with Stepik, the author has to create the students' accounts.
-checklist_step students_checklist_step(const page_translator& tr, const setup_checklist& s)
+checklist_step students_checklist_step(const page_translator& tr, const setup_checklist& checklist)
 {
     const auto counted = [&](int n) {
-        return tr.number(n) + (s.students == max_students_counted ? "+" : "");
+        return tr.number(n) + (checklist.students == max_students_counted ? "+" : "");
     };
     checklist_step out;
     out.path = "/admin/students/import";
-    out.sentence = s.students == 0 ? tr.text(say("Students: none enrolled on Stepik yet"))
-                                   : tr.text(say("Students: {n} of {all} can sign in"),
-                                         {{"n", counted(s.with_account)}, {"all", counted(s.students)}});
-    out.is_done = s.with_account > 0;
+    out.sentence = checklist.students == 0
+                       ? tr.text(say("Students: none enrolled on Stepik yet"))
+                       : tr.text(say("Students: {n} of {all} can sign in"),
+                             {{"n", counted(checklist.with_account)}, {"all", counted(checklist.students)}});
+    out.is_done = checklist.with_account > 0;
     out.action = say("Invite students");
     return out;
 }
@@ -122,12 +124,12 @@ checklist_step connected_students_step(
 
 } // namespace
 
-nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& app, const course& c,
+nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& app, const course& course,
     const setup_checklist& steps, const std::optional<course_health>& reading)
 {
-    const auto path = "/admin/courses/" + std::to_string(c.id);
+    const auto path = "/admin/courses/" + std::to_string(course.id);
     std::vector<checklist_step> all;
-    all.push_back(connection_step(tr, c, reading, steps.last_probe));
+    all.push_back(connection_step(tr, course, reading, steps.last_probe));
     all.push_back(videos_checklist_step(tr, path, steps));
     if (steps.subscription.needs_attention())
         all.push_back(subscription_checklist_step(tr, path, steps.subscription));
@@ -155,20 +157,20 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
         next = std::find_if(all.begin(), all.end(), waits);
 
     nlohmann::json out;
-    out["steps_of"] = c.name();
+    out["steps_of"] = course.name();
     out["has_critical_step"] = std::ranges::any_of(all, &checklist_step::is_critical);
     out["course_path"] = path;
     out["steps_left"] = tr.plural(say("{n} step to go"), say("{n} steps to go"), left);
     out["steps"] = nlohmann::json::array();
-    for (auto s = all.begin(); s != all.end(); ++s) {
+    for (auto step = all.begin(); step != all.end(); ++step) {
         nlohmann::json one;
-        one["sentence"] = s->sentence;
-        one["path"] = s->path;
-        one["is_done"] = s->is_done;
-        one["is_grave"] = s->is_critical;
-        if (waits(*s))
-            one["action"] = {{"words", tr.text(s->action)}, {"is_next", s == next}, {"consent", s->consent},
-                {"hint", s->hint}};
+        one["sentence"] = step->sentence;
+        one["path"] = step->path;
+        one["is_done"] = step->is_done;
+        one["is_grave"] = step->is_critical;
+        if (waits(*step))
+            one["action"] = {{"words", tr.text(step->action)}, {"is_next", step == next},
+                {"consent", step->consent}, {"hint", step->hint}};
         out["steps"].push_back(std::move(one));
     }
     return out;

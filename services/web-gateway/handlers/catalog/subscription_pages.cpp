@@ -39,10 +39,10 @@ std::string path_of_subscription(std::int64_t course_id)
 }
 
 // "Loops (HOP3CJoH)"
-std::string video_label(const media_catalog& media, const media_part& m)
+std::string video_label(const media_catalog& media, const media_part& video)
 {
-    const auto found = std::ranges::find(media.structure, m.lesson_id, &lesson::id);
-    return found == media.structure.end() ? m.boom_media : found->name() + " (" + m.boom_media + ")";
+    const auto found = std::ranges::find(media.structure, video.lesson_id, &lesson::id);
+    return found == media.structure.end() ? video.boom_media : found->name() + " (" + video.boom_media + ")";
 }
 
 subscription_change plan_change(
@@ -67,15 +67,15 @@ void forget_missing_subscriptions(media_catalog& media, const std::vector<std::s
 // Sets `asked.reported`. Throws `request_error` if Boomstream can't be asked or has no such subscription.
 async::task<media_view> look_up_subscription(gateway& app, change_request& asked)
 {
-    auto v = co_await app.db.snapshot(
+    auto view = co_await app.db.snapshot(
         [&](db::transaction& tx) { return read_media_view(tx, app, asked.course_id); });
-    forget_missing_subscriptions(v.media, v.missing_subscriptions);
-    if (!v.api_key)
+    forget_missing_subscriptions(view.media, view.missing_subscriptions);
+    if (!view.api_key)
         throw unsuitable_subscription_error(say("The Boomstream API key is missing"));
-    asked.reported = co_await app.checks.boomstream.describe_subscription(*v.api_key, asked.code);
+    asked.reported = co_await app.checks.boomstream.describe_subscription(*view.api_key, asked.code);
     if (asked.reported.error && asked.reported.error != credential_problem::boomstream_unclear)
         throw unsuitable_subscription_error(problem_message(*asked.reported.error));
-    co_return v;
+    co_return view;
 }
 
 // Plans again under the course's lock, because a video may have been attached since Boomstream was asked.
@@ -83,34 +83,35 @@ void change_subscription(
     db::transaction& tx, const gateway& app, const actor& by, const change_request& asked)
 {
     lock_course(tx, asked.course_id);
-    auto c = require_course(tx, asked.course_id, "course_id");
-    auto media = load_media_catalog(tx, c);
-    forget_missing_subscriptions(media, list_missing_subscriptions(tx, c.id));
+    auto course = require_course(tx, asked.course_id, "course_id");
+    auto media = load_media_catalog(tx, course);
+    forget_missing_subscriptions(media, list_missing_subscriptions(tx, course.id));
     const auto change = plan_change(media, asked.code, asked.reported);
-    if (const auto obstacle = subscription_change_error(change, c, asked.is_confirmed); !obstacle.empty())
+    if (const auto obstacle = subscription_change_error(change, course, asked.is_confirmed);
+        !obstacle.empty())
         throw unsuitable_subscription_error(obstacle);
     // A default that the environment gives would come back at the next start.
     const auto& given = app.environment_course;
-    if (!given || given->id != c.id || !given->default_subscription) {
+    if (!given || given->id != course.id || !given->default_subscription) {
         course_settings changed;
-        changed.id = c.id;
+        changed.id = course.id;
         changed.default_subscription = std::optional(asked.code);
-        c = put_course(tx, app.keys, by, changed, c.source).course;
+        course = put_course(tx, app.keys, by, changed, course.source).course;
     }
-    apply_subscription_change(tx, by, c, change);
+    apply_subscription_change(tx, by, course, change);
 }
 
-nlohmann::json change_preview(const page_translator& tr, const media_view& v, const change_request& asked)
+nlohmann::json change_preview(const page_translator& tr, const media_view& view, const change_request& asked)
 {
-    const auto change = plan_change(v.media, asked.code, asked.reported);
-    const auto obstacle = subscription_change_error(change, v.course, false);
+    const auto change = plan_change(view.media, asked.code, asked.reported);
+    const auto obstacle = subscription_change_error(change, view.course, false);
     nlohmann::json out;
     out["blocked_reason"] = obstacle.empty() ? std::string() : tr.text(obstacle);
-    out["is_possible"] = subscription_change_error(change, v.course, true).empty();
+    out["is_possible"] = subscription_change_error(change, view.course, true).empty();
     out["missing"] = nlohmann::json::array();
     if (change.missing && change.kind != "group")
         for (const auto& m : *change.missing)
-            out["missing"].push_back(video_label(v.media, m));
+            out["missing"].push_back(video_label(view.media, m));
     out["has_missing"] = !out["missing"].empty();
     return out;
 }
@@ -133,24 +134,24 @@ std::string students_at_risk_text(const page_translator& tr, int students)
 
 } // namespace
 
-nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& c)
+nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& course)
 {
-    const auto media = load_media_catalog(tx, c);
-    const auto status = subscription_status_of(tx, c.id);
+    const auto media = load_media_catalog(tx, course);
+    const auto status = subscription_status_of(tx, course.id);
     nlohmann::json data;
     data["sentence"] = subscription_summary(tr, status);
-    data["lacks_key"] = !c.has_boomstream_key;
+    data["lacks_key"] = !course.has_boomstream_key;
     data["is_exposed"] = status.exposed_video_count > 0;
     data["offers_change"] = status.exposed_video_count > 0 || status.lacks_subscription() || status.is_gone;
     data["lacks_subscription"] = status.lacks_subscription();
-    data["default_subscription"] = c.default_subscription.value_or("");
+    data["default_subscription"] = course.default_subscription.value_or("");
     data["subscription_code"] = "";
     data["subscriptions_of_unknown_kind"] = nlohmann::json::array();
     for (const auto& code : status.subscriptions_of_unknown_kind)
         data["subscriptions_of_unknown_kind"].push_back({{"code", code}});
     for (const auto& use : subscription_uses(media))
         if (!use.kind.empty() && !media.created_subscriptions.contains(use.code) &&
-            (use.videos > 0 || use.is_default || use.code == c.free_lessons_subscription_code))
+            (use.videos > 0 || use.is_default || use.code == course.free_lessons_subscription_code))
             data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
     return data;
 }
@@ -176,7 +177,8 @@ async::task<std::vector<std::string>> videos_missing_from(
     auto media = co_await app.db.snapshot([&](db::transaction& tx) {
         return load_media_catalog(tx, require_course(tx, keys.stepik.course_id, "course"));
     });
-    std::erase_if(media.existing, [](const media_part& m) { return m.subscription_code.has_value(); });
+    std::erase_if(
+        media.existing, [](const media_part& video) { return video.subscription_code.has_value(); });
     std::vector<std::string> out;
     if (media.existing.empty() || !keys.boomstream_api_key || !keys.subscription ||
         keys.subscription == media.default_subscription)
@@ -202,11 +204,11 @@ async::task<http::response> subscription_form(gateway& app, http::request& reque
     change_request asked;
     asked.course_id = path_id(request, "course_id");
     require_can_edit(who, asked.course_id);
-    auto f = submitted_form(request);
-    const auto entered = f.text("subscription_code");
-    const bool saves = f.text_or("step", "") == "change";
-    asked.is_confirmed = f.text_or("confirmed", "") == "on";
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto entered = submitted.text("subscription_code");
+    const bool saves = submitted.text_or("step", "") == "change";
+    asked.is_confirmed = submitted.text_or("confirmed", "") == "on";
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto data = co_await course_settings_json(app, who, asked.course_id);
     auto& card = data["subscription"];
@@ -237,11 +239,11 @@ async::task<http::response> subscription_type_form(gateway& app, http::request& 
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request);
-    const auto code = validate_subscription_code(f.text("code"), "code");
-    const auto kind = validate_subscription_type(f.text("kind"), "kind");
-    const int confirmed = read_confirmed_loss(f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto code = validate_subscription_code(submitted.text("code"), "code");
+    const auto kind = validate_subscription_type(submitted.text("kind"), "kind");
+    const int confirmed = read_confirmed_loss(submitted);
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     course edited;
     int at_risk = 0;
@@ -258,7 +260,7 @@ async::task<http::response> subscription_type_form(gateway& app, http::request& 
     const page_translator tr(app.pages, who);
     const access_loss_question question{at_risk, tr.text(say("Edit subscription type")),
         students_at_risk_text(tr, at_risk), tr.text(say("Save")), path_of_subscription(id)};
-    co_return confirm_access_loss(app, request, who, edited, f, question);
+    co_return confirm_access_loss(app, request, who, edited, submitted, question);
 }
 
 async::task<http::response> subscription_route(gateway& app, api_call& call)
@@ -267,10 +269,10 @@ async::task<http::response> subscription_route(gateway& app, api_call& call)
     query_reader(call.request).reject_unread_fields();
     const auto out = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
-        const auto s = subscription_status_of(tx, id);
-        return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind},
-            {"videos_without_subscription_count", s.videos_without_subscription_count},
-            {"exposed_video_count", s.exposed_video_count}, {"is_pending", s.is_pending}};
+        const auto status = subscription_status_of(tx, id);
+        return nlohmann::json{{"subscriptions_of_unknown_kind", status.subscriptions_of_unknown_kind},
+            {"videos_without_subscription_count", status.videos_without_subscription_count},
+            {"exposed_video_count", status.exposed_video_count}, {"is_pending", status.is_pending}};
     });
     co_return http::response::json(200, out);
 }

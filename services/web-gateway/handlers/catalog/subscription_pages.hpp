@@ -20,7 +20,7 @@ async::task<http::response> subscription_route(gateway& app, api_call& call);
 async::task<http::response> change_subscription_route(gateway& app, api_call& call);
 
 // What the Settings tab shows about the subscription.
-nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& c);
+nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& course);
 
 // "Subscription: one code unlocks 51 videos"
 std::string subscription_summary(const page_translator& tr, const subscription_status& status);

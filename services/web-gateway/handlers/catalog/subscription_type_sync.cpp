@@ -10,20 +10,20 @@ namespace coursegate::web_gateway {
 
 async::task<void> sync_subscription_types(gateway& app)
 {
-    const auto v = co_await app.db.transact([&](db::transaction& tx) {
+    const auto view = co_await app.db.transact([&](db::transaction& tx) {
         const auto course_id = claim_due_type_check(tx);
         return course_id ? read_media_view(tx, app, *course_id) : media_view();
     });
-    if (!v.api_key)
+    if (!view.api_key)
         co_return;
-    const auto listed = co_await app.checks.boomstream.list_subscriptions(*v.api_key);
+    const auto listed = co_await app.checks.boomstream.list_subscriptions(*view.api_key);
     actor by;
     by.who = service_name;
     co_await app.db.transact([&](db::transaction& tx) {
         for (const auto& one : listed.subscriptions)
-            if (!one.type.empty() && v.media.kinds.contains(one.code) &&
-                v.media.kinds.at(one.code) != one.type)
-                put_subscription(tx, by, v.course, one.code, one.type);
+            if (!one.type.empty() && view.media.kinds.contains(one.code) &&
+                view.media.kinds.at(one.code) != one.type)
+                put_subscription(tx, by, view.course, one.code, one.type);
     });
 }
 

@@ -43,10 +43,10 @@ transfer_acceptance parse_acceptance(auto fields, const http::request& request, 
     return {recipient, std::move(entered)};
 }
 
-course_transfer require_transfer(db::transaction& tx, const transfer_acceptance& a)
+course_transfer require_transfer(db::transaction& tx, const transfer_acceptance& acceptance)
 {
-    auto found = find_transfer(tx, a.entered.id, a.recipient);
-    if (!found || !a.listed)
+    auto found = find_transfer(tx, acceptance.entered.id, acceptance.recipient);
+    if (!found || !acceptance.listed)
         throw request_error(
             error_kind::not_found, slug::course_not_found, "This course is not offered to you.", "course_id");
     return std::move(*found);
@@ -56,26 +56,27 @@ course_transfer require_transfer(db::transaction& tx, const transfer_acceptance&
 media_catalog load_working_videos(db::transaction& tx, std::int64_t course_id)
 {
     auto out = load_media_catalog(tx, require_course(tx, course_id, "course_id"));
-    std::erase_if(out.existing,
-        [&](const media_part& m) { return prevents_playback(m.status) || !subscription_of(out, m); });
+    std::erase_if(out.existing, [&](const media_part& video) {
+        return prevents_playback(video.status) || !subscription_of(out, video);
+    });
     return out;
 }
 
-// Sets `a.listed`. Does nothing without an offer, so that a repeated API call gets its stored response.
-async::task<void> verify_recipient_keys(gateway& app, transfer_acceptance& a)
+// Sets `acceptance.listed`. Does nothing without an offer, so that a repeated API call gets its stored response.
+async::task<void> verify_recipient_keys(gateway& app, transfer_acceptance& acceptance)
 {
     const auto media = co_await app.db.snapshot([&](db::transaction& tx) {
-        return find_transfer(tx, a.entered.id, a.recipient)
-                   ? std::optional(load_working_videos(tx, a.entered.id))
+        return find_transfer(tx, acceptance.entered.id, acceptance.recipient)
+                   ? std::optional(load_working_videos(tx, acceptance.entered.id))
                    : std::nullopt;
     });
     if (!media)
         co_return;
     course_credentials keys;
-    keys.stepik.course_id = a.entered.id;
-    keys.stepik.client_id = *a.entered.stepik_client_id;
-    keys.stepik.client_secret = *a.entered.stepik_client_secret;
-    keys.boomstream_api_key = *a.entered.boomstream_api_key;
+    keys.stepik.course_id = acceptance.entered.id;
+    keys.stepik.client_id = *acceptance.entered.stepik_client_id;
+    keys.stepik.client_secret = *acceptance.entered.stepik_client_secret;
+    keys.boomstream_api_key = *acceptance.entered.boomstream_api_key;
     keys.subscription = media->default_subscription;
     const auto tried = co_await verify_credentials(app.checks, keys);
     for (const auto problem : tried.problems)
@@ -88,28 +89,29 @@ async::task<void> verify_recipient_keys(gateway& app, transfer_acceptance& a)
     std::set<std::string> codes;
     for (const auto& m : media->existing)
         codes.insert(*subscription_of(*media, m));
-    a.listed = co_await fetch_subscriptions(app.checks, *keys.boomstream_api_key, std::move(codes));
+    acceptance.listed = co_await fetch_subscriptions(app.checks, *keys.boomstream_api_key, std::move(codes));
 }
 
 // Compares under the course's lock, because a video may have been attached since Boomstream was asked.
-void accept_transfer(db::transaction& tx, const gateway& app, const actor& by, const transfer_acceptance& a)
+void accept_transfer(
+    db::transaction& tx, const gateway& app, const actor& by, const transfer_acceptance& acceptance)
 {
-    lock_course(tx, a.entered.id);
-    const auto offer = require_transfer(tx, a);
-    const auto& lists = a.listed.value();
-    const auto media = load_working_videos(tx, a.entered.id);
-    for (const auto& m : media.existing) {
-        const auto list = lists.find(*subscription_of(media, m));
+    lock_course(tx, acceptance.entered.id);
+    const auto offer = require_transfer(tx, acceptance);
+    const auto& lists = acceptance.listed.value();
+    const auto media = load_working_videos(tx, acceptance.entered.id);
+    for (const auto& video : media.existing) {
+        const auto list = lists.find(*subscription_of(media, video));
         if (list == lists.end() || list->second.error)
             throw validation_error("boomstream_api_key",
                 problem_message(
                     list == lists.end() ? credential_problem::boomstream_unavailable : *list->second.error));
-        if (std::ranges::count(list->second.videos.value(), m.boom_media, &boomstream_video::code) == 0)
+        if (std::ranges::count(list->second.videos.value(), video.boom_media, &boomstream_video::code) == 0)
             throw validation_error("boomstream_api_key",
                 say("This key does not see the video {video}. Enter a key of the Boomstream project that has the course videos."),
-                {{"video", m.boom_media}});
+                {{"video", video.boom_media}});
     }
-    complete_transfer(tx, app.keys, by, offer, a.recipient, a.entered);
+    complete_transfer(tx, app.keys, by, offer, acceptance.recipient, acceptance.entered);
 }
 
 // The members who keep their permissions. Those of a seller end with the former author's role.

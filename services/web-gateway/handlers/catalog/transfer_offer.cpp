@@ -60,10 +60,10 @@ async::task<http::response> transfer_offer_form(gateway& app, http::request& req
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request);
-    const bool cancels = f.text_or("action", "") == "cancel";
-    const auto email = f.text_or("email", "");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const bool cancels = submitted.text_or("action", "") == "cancel";
+    const auto email = submitted.text_or("email", "");
+    submitted.reject_unread_fields();
     if (!cancels)
         require_fresh_sign_in(who);
     const auto by = who.as_actor(request);

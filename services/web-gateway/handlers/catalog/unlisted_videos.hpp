@@ -19,11 +19,11 @@ struct unlisted_videos
 };
 
 async::task<unlisted_videos> find_unlisted_videos(
-    gateway& app, const media_view& v, const std::vector<media_part>& rows);
+    gateway& app, const media_view& view, const std::vector<media_part>& rows);
 
 // Call it only after the author has read effect_of_adding(), and before the save. A crash in between leaves a video in the
 // subscription that no lesson has.
-async::task<void> add_to_subscriptions(gateway& app, const media_view& v, const unlisted_videos& videos);
+async::task<void> add_to_subscriptions(gateway& app, const media_view& view, const unlisted_videos& videos);
 
 // A translatable warning.
 std::string_view effect_of_adding(const media_catalog& media, const std::optional<std::string>& subscription);

@@ -21,8 +21,8 @@ constexpr std::size_t max_listed_people = 200;
 
 std::string title_of(const media_catalog& media, std::int64_t lesson_id)
 {
-    const auto found = std::find_if(
-        media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
+    const auto found = std::find_if(media.structure.begin(), media.structure.end(),
+        [&](const lesson& lesson) { return lesson.id == lesson_id; });
     return found == media.structure.end() || found->title.empty() ? std::to_string(lesson_id) : found->title;
 }
 
@@ -58,8 +58,8 @@ std::string scope_label(
         return tr.text(say("entire course"));
     if (scope == "lesson")
         return title_of(media, id);
-    const auto found = std::find_if(
-        media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.module_id == id; });
+    const auto found = std::find_if(media.structure.begin(), media.structure.end(),
+        [&](const lesson& lesson) { return lesson.module_id == id; });
     return tr.text(say("module {title}"),
         {{"title", found == media.structure.end() ? std::to_string(id) : found->module_title}});
 }
@@ -67,10 +67,10 @@ std::string scope_label(
 std::string path_of_rule_scope(
     std::int64_t course_id, const media_catalog& media, const rule_scope& in, const std::string& done)
 {
-    for (const auto& l : media.structure)
-        if (!l.is_removed && in.scope != "course" &&
-            in.scope_id == (in.scope == "lesson" ? l.id : l.module_id))
-            return path_of_lesson_row(course_id, l.id, done);
+    for (const auto& lesson : media.structure)
+        if (!lesson.is_removed && in.scope != "course" &&
+            in.scope_id == (in.scope == "lesson" ? lesson.id : lesson.module_id))
+            return path_of_lesson_row(course_id, lesson.id, done);
     return path_of_course(course_id) + (done.empty() ? "" : "?done=" + done);
 }
 
@@ -89,20 +89,20 @@ void add_impact_data(nlohmann::json& data, const page_translator& tr, const medi
         data["unenrolled_count"] = tr.plural(say("{n} of them is not enrolled in this course."),
             say("{n} of them are not enrolled in this course."), gains.unenrolled_count);
     data["lessons"] = nlohmann::json::array();
-    for (const auto& l : media.structure)
-        if (const auto n = gains.per_lesson.find(l.id); n != gains.per_lesson.end()) {
+    for (const auto& lesson : media.structure)
+        if (const auto gained = gains.per_lesson.find(lesson.id); gained != gains.per_lesson.end()) {
             nlohmann::json one;
-            one["lesson_title"] = title_of(media, l.id);
-            one["people"] = tr.plural(say("{n} person"), say("{n} people"), n->second);
+            one["lesson_title"] = title_of(media, lesson.id);
+            one["people"] = tr.plural(say("{n} person"), say("{n} people"), gained->second);
             data["lessons"].push_back(std::move(one));
         }
     data["names_people"] = names_people;
     data["people"] = nlohmann::json::array();
-    for (const auto& p : gains.people) {
+    for (const auto& person : gains.people) {
         nlohmann::json one;
-        links.add_with_email(one, p.user_id, p.email);
+        links.add_with_email(one, person.user_id, person.email);
         std::string lessons;
-        for (const auto id : p.lessons)
+        for (const auto id : person.lessons)
             lessons += (lessons.empty() ? "" : ", ") + title_of(media, id);
         one["gained"] = lessons;
         data["people"].push_back(std::move(one));

@@ -46,12 +46,12 @@ struct edited_lesson
     std::string error{};
 };
 
-nlohmann::json video_fields_json(
-    const page_translator& tr, const media_view& v, const edited_lesson& e, const project_videos& available)
+nlohmann::json video_fields_json(const page_translator& tr, const media_view& view,
+    const edited_lesson& edited, const project_videos& available)
 {
     nlohmann::json out;
-    out["attaching_effect"] = tr.text(effect_of_adding(v.media, v.media.default_subscription));
-    const auto parts = std::ranges::count(v.media.existing, e.lesson_id, &media_part::lesson_id);
+    out["attaching_effect"] = tr.text(effect_of_adding(view.media, view.media.default_subscription));
+    const auto parts = std::ranges::count(view.media.existing, edited.lesson_id, &media_part::lesson_id);
     const auto picker = [&](int part) {
         return nlohmann::json{{"field", part_field_name(part)}, {"choice", part_choice_name(part)},
             {"label", part > 0 && parts > 1
@@ -59,17 +59,17 @@ nlohmann::json video_fields_json(
                           : tr.text(say("Video from Boomstream"))}};
     };
     std::set<std::string> taken;
-    for (const auto& m : v.media.existing) {
-        taken.insert(m.boom_media);
-        if (m.lesson_id != e.lesson_id)
+    for (const auto& video : view.media.existing) {
+        taken.insert(video.boom_media);
+        if (video.lesson_id != edited.lesson_id)
             continue;
-        out["fields"].push_back(picker(m.part));
-        out["fields"].back()["current"] = {{"code", m.boom_media}, {"name", video_caption(v, m)}};
+        out["fields"].push_back(picker(video.part));
+        out["fields"].back()["current"] = {{"code", video.boom_media}, {"name", video_caption(view, video)}};
     }
     out[parts > 0 ? "additional" : "fields"].push_back(picker(0));
-    const auto proposed = match_videos_by_title(v.media, available.videos);
-    const auto found = proposed.find(e.lesson_id);
-    out["is_found"] = found != proposed.end() && e.error.empty();
+    const auto proposed = match_videos_by_title(view.media, available.videos);
+    const auto found = proposed.find(edited.lesson_id);
+    out["is_found"] = found != proposed.end() && edited.error.empty();
     for (const auto& video : available.videos)
         if (!taken.contains(video.code))
             out["offered"].push_back(
@@ -79,33 +79,33 @@ nlohmann::json video_fields_json(
 }
 
 async::task<http::response> render_lesson_videos(
-    gateway& app, const visitor& who, const media_view& v, const edited_lesson& e)
+    gateway& app, const visitor& who, const media_view& view, const edited_lesson& edited)
 {
-    const auto& l = require_course_lesson(v, e.lesson_id);
+    const auto& lesson = require_course_lesson(view, edited.lesson_id);
     const page_translator tr(app.pages, who);
-    auto data = lesson_header_json(app, v.course, v.summary, l, who);
-    data["wrong"] = e.error;
-    for (const auto& m : v.media.existing)
-        if (m.lesson_id == l.id)
-            data["videos"].push_back({{"caption", video_caption(v, m)}, {"code", m.boom_media},
-                {"subscription", subscription_of(v.media, m).value_or("")},
-                {"badge", video_badge_json(tr, &m)}, {"poster", m.poster},
-                {"is_replacing", previous_video_plays(v, m)}});
+    auto data = lesson_header_json(app, view.course, view.summary, lesson, who);
+    data["wrong"] = edited.error;
+    for (const auto& video : view.media.existing)
+        if (video.lesson_id == lesson.id)
+            data["videos"].push_back({{"caption", video_caption(view, video)}, {"code", video.boom_media},
+                {"subscription", subscription_of(view.media, video).value_or("")},
+                {"badge", video_badge_json(tr, &video)}, {"poster", video.poster},
+                {"is_replacing", previous_video_plays(view, video)}});
     data["has_videos"] = data.contains("videos");
-    for (const auto& target : lessons_without_videos(v.media))
+    for (const auto& target : lessons_without_videos(view.media))
         data["targets"].push_back({{"target_id", target.id}, {"target_title", target.name()}});
     data["has_targets"] = data.contains("targets");
-    data["shows_move"] = data.contains("targets") || l.is_removed;
-    if (!l.is_removed) {
-        data["link"] = app.urls.site + lesson_link_path(v.course.id, l.id);
-        data["lesson_on_stepik"] = courses::stepik_step_url(l.id, {});
+    data["shows_move"] = data.contains("targets") || lesson.is_removed;
+    if (!lesson.is_removed) {
+        data["link"] = app.urls.site + lesson_link_path(view.course.id, lesson.id);
+        data["lesson_on_stepik"] = courses::stepik_step_url(lesson.id, {});
     }
-    if (!l.is_removed && rights_of(who).can_edit(v.course.id)) {
-        const auto available = co_await fetch_project_videos(app, v);
-        data["editing"] = video_fields_json(tr, v, e, available);
+    if (!lesson.is_removed && rights_of(who).can_edit(view.course.id)) {
+        const auto available = co_await fetch_project_videos(app, view);
+        data["editing"] = video_fields_json(tr, view, edited, available);
     }
     co_return render_admin_page(
-        app, who, courses_path, "course_lesson_video", std::move(data), e.error.empty() ? 200 : 422);
+        app, who, courses_path, "course_lesson_video", std::move(data), edited.error.empty() ? 200 : 422);
 }
 
 // The form's content: the wanted code per part, empty to remove the part. Part 0 adds a new part.
@@ -118,80 +118,81 @@ struct lesson_videos_input
 };
 
 // A typed code takes precedence over the list.
-void read_entered_videos(form& f, lesson_videos_input& w)
+void read_entered_videos(form& submitted, lesson_videos_input& entered)
 {
     for (int part = 0; part <= max_part_number; ++part)
         for (const auto& field : {part_choice_name(part), part_field_name(part)})
-            if (const auto text = f.text_if_sent(field.c_str());
-                text && (!text->empty() || !w.entered.contains(part)))
+            if (const auto text = submitted.text_if_sent(field.c_str());
+                text && (!text->empty() || !entered.entered.contains(part)))
             {
-                w.entered[part] = *text;
-                w.fields[part] = field;
+                entered.entered[part] = *text;
+                entered.fields[part] = field;
             }
 }
 
 // Also marks the field that has the refused code.
-std::string record_refused_video(const gateway& app, const visitor& who, const media_view& v,
-    const lesson_videos_input& w, const std::string& code, const request_error& error)
+std::string record_refused_video(const gateway& app, const visitor& who, const media_view& view,
+    const lesson_videos_input& entered, const std::string& code, const request_error& error)
 {
-    for (const auto& [part, entered] : w.codes)
-        if (entered == code)
-            who.refused_field = w.fields.at(part);
-    if (const auto used = std::ranges::find(v.media.existing, code, &media_part::boom_media);
-        used != v.media.existing.end())
-        for (const auto& l : v.media.structure)
-            if (l.id == used->lesson_id && l.id != w.lesson_id)
+    for (const auto& [part, entered_code] : entered.codes)
+        if (entered_code == code)
+            who.refused_field = entered.fields.at(part);
+    if (const auto used = std::ranges::find(view.media.existing, code, &media_part::boom_media);
+        used != view.media.existing.end())
+        for (const auto& lesson : view.media.structure)
+            if (lesson.id == used->lesson_id && lesson.id != entered.lesson_id)
                 return page_translator(app.pages, who)
-                    .text(
-                        say("This video is already used in the lesson “{lesson}”."), {{"lesson", l.name()}});
+                    .text(say("This video is already used in the lesson “{lesson}”."),
+                        {{"lesson", lesson.name()}});
     return translate_error(app.pages, who.language, row_error_message(error));
 }
 
-void validate_entered_codes(lesson_videos_input& w)
+void validate_entered_codes(lesson_videos_input& entered)
 {
-    for (const auto& [part, text] : w.entered)
-        w.codes[part] = text.empty() ? std::string() : validate_media_code(text, w.fields.at(part));
+    for (const auto& [part, text] : entered.entered)
+        entered.codes[part] =
+            text.empty() ? std::string() : validate_media_code(text, entered.fields.at(part));
 }
 
 // All parts that the lesson is to have. A part that the form did not name stays.
-std::vector<media_part> desired_parts(const media_catalog& media, const lesson_videos_input& w,
+std::vector<media_part> desired_parts(const media_catalog& media, const lesson_videos_input& entered,
     const std::map<std::string, std::optional<std::string>>& subscriptions)
 {
     std::vector<media_part> out;
     int last = 0;
     const auto with = [&](int part, const std::string& code) {
-        media_part m;
-        m.lesson_id = w.lesson_id;
-        m.part = part;
-        m.boom_media = code;
+        media_part video;
+        video.lesson_id = entered.lesson_id;
+        video.part = part;
+        video.boom_media = code;
         if (const auto found = subscriptions.find(code); found != subscriptions.end())
-            m.subscription_code = found->second;
-        return m;
+            video.subscription_code = found->second;
+        return video;
     };
-    for (const auto& m : media.existing) {
-        if (m.lesson_id != w.lesson_id)
+    for (const auto& video : media.existing) {
+        if (video.lesson_id != entered.lesson_id)
             continue;
-        last = std::max(last, m.part);
-        const auto params = w.codes.find(m.part);
-        if (params == w.codes.end() || params->second == m.boom_media)
-            out.push_back(m);
+        last = std::max(last, video.part);
+        const auto params = entered.codes.find(video.part);
+        if (params == entered.codes.end() || params->second == video.boom_media)
+            out.push_back(video);
         else if (!params->second.empty())
-            out.push_back(with(m.part, params->second));
+            out.push_back(with(video.part, params->second));
     }
-    if (const auto more = w.codes.find(0); more != w.codes.end() && !more->second.empty())
+    if (const auto more = entered.codes.find(0); more != entered.codes.end() && !more->second.empty())
         out.push_back(with(last + 1, more->second));
     return out;
 }
 
 access_loss_question video_removal_question(
-    const page_translator& tr, const media_view& v, std::int64_t lesson_id, int students)
+    const page_translator& tr, const media_view& view, std::int64_t lesson_id, int students)
 {
     return {students,
         tr.text(say("Remove the video from “{lesson}”?"),
-            {{"lesson", require_course_lesson(v, lesson_id).name()}}),
+            {{"lesson", require_course_lesson(view, lesson_id).name()}}),
         tr.plural(say("{n} student has this video and will lose it at once."),
             say("{n} students have this video and will lose it at once."), students),
-        tr.text(say("Yes, remove video")), path_of_lesson_row(v.course.id, lesson_id)};
+        tr.text(say("Yes, remove video")), path_of_lesson_row(view.course.id, lesson_id)};
 }
 
 } // namespace
@@ -227,14 +228,14 @@ input::error_message row_error_message(const request_error& error)
     return out;
 }
 
-http::response render_media_import(
-    gateway& app, const visitor& who, const media_view& v, const std::string& table, const std::string& error)
+http::response render_media_import(gateway& app, const visitor& who, const media_view& view,
+    const std::string& table, const std::string& error)
 {
-    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
-    data["media_path"] = path_of_media(v.course.id);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    data["media_path"] = path_of_media(view.course.id);
     data["wrong"] = error;
     data["table"] =
-        table.empty() ? media_table_text(page_translator(app.pages, who), v.media.existing) : table;
+        table.empty() ? media_table_text(page_translator(app.pages, who), view.media.existing) : table;
     return render_admin_page(
         app, who, courses_path, "media_import", std::move(data), error.empty() ? 200 : 422);
 }
@@ -252,10 +253,10 @@ async::task<http::response> lesson_videos_page(gateway& app, http::request& requ
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v =
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     const edited_lesson edited{path_id(request, "lesson_id")};
-    co_return co_await render_lesson_videos(app, who, v, edited);
+    co_return co_await render_lesson_videos(app, who, view, edited);
 }
 
 // If Boomstream is down, the course's default subscription applies. Saving is one
@@ -264,54 +265,55 @@ async::task<http::response> media_lesson_form(gateway& app, http::request& reque
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request, form::signed_in_limits);
+    auto submitted = submitted_form(request, form::signed_in_limits);
     lesson_videos_input params;
-    params.lesson_id = f.id("lesson");
-    const bool removes_previous = f.text_or("remove_previous", "") == "on";
-    const int confirmed = read_confirmed_loss(f);
-    read_entered_videos(f, params);
-    f.reject_unread_fields();
-    const auto v =
+    params.lesson_id = submitted.id("lesson");
+    const bool removes_previous = submitted.text_or("remove_previous", "") == "on";
+    const int confirmed = read_confirmed_loss(submitted);
+    read_entered_videos(submitted, params);
+    submitted.reject_unread_fields();
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     std::string wrong;
     int losing = 0;
     auto work = [&]() -> async::task<void> {
         validate_entered_codes(params);
-        const auto subscriptions = co_await find_video_subscriptions(app, v, params.codes);
-        const auto wanted = desired_parts(v.media, params, subscriptions);
-        const auto unlisted = co_await find_unlisted_videos(app, v, wanted);
-        const auto planned = plan_media_changes(v.media, wanted, params.lesson_id);
+        const auto subscriptions = co_await find_video_subscriptions(app, view, params.codes);
+        const auto wanted = desired_parts(view.media, params, subscriptions);
+        const auto unlisted = co_await find_unlisted_videos(app, view, wanted);
+        const auto planned = plan_media_changes(view.media, wanted, params.lesson_id);
         if (unlisted.missing.empty() && !planned.first_refused()) {
-            if (stops_video(v.media, planned, params.lesson_id, removes_previous))
+            if (stops_video(view.media, planned, params.lesson_id, removes_previous))
                 losing = co_await app.db.snapshot(
                     [&](db::transaction& tx) { return count_video_holders(tx, id, {params.lesson_id}); });
             if (losing > confirmed)
                 co_return;
-            co_await add_to_subscriptions(app, v, unlisted);
+            co_await add_to_subscriptions(app, view, unlisted);
         }
         const auto by = who.as_actor(request);
         co_await app.db.transact([&](db::transaction& tx) {
-            const auto c = require_course(tx, id, "course");
+            const auto course = require_course(tx, id, "course");
             lock_course(tx, id);
-            const auto rows = desired_parts(load_media_catalog(tx, c), params, subscriptions);
-            const auto plan = put_media(tx, by, c, rows, params.lesson_id, false, false, unlisted.missing);
+            const auto rows = desired_parts(load_media_catalog(tx, course), params, subscriptions);
+            const auto plan =
+                put_media(tx, by, course, rows, params.lesson_id, false, false, unlisted.missing);
             if (const auto bad = plan.first_refused())
-                wrong =
-                    record_refused_video(app, who, v, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
+                wrong = record_refused_video(
+                    app, who, view, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
             else if (removes_previous)
                 remove_previous_videos(tx, by, id, params.lesson_id);
         });
     };
     const auto error = co_await catch_form_error_text(app.pages, who, work());
     if (losing > confirmed)
-        co_return confirm_access_loss(app, request, who, v.course, f,
-            video_removal_question(page_translator(app.pages, who), v, params.lesson_id, losing));
+        co_return confirm_access_loss(app, request, who, view.course, submitted,
+            video_removal_question(page_translator(app.pages, who), view, params.lesson_id, losing));
     if (wrong.empty())
         wrong = error;
     if (wrong.empty())
         co_return http::response::redirect(path_of_lesson_row(id, params.lesson_id, "videos"));
     const edited_lesson edited{params.lesson_id, wrong};
-    co_return co_await render_lesson_videos(app, who, v, edited);
+    co_return co_await render_lesson_videos(app, who, view, edited);
 }
 
 } // namespace coursegate::web_gateway

@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 
 // `table` is what was pasted, or empty for the current videos. `error` says what is wrong with it.
-http::response render_media_import(gateway& app, const visitor& who, const media_view& v,
+http::response render_media_import(gateway& app, const visitor& who, const media_view& view,
     const std::string& table, const std::string& error);
 
 // The rows as text that people can edit and send back. It has a heading, because an empty column is only

@@ -25,11 +25,11 @@ constexpr std::chrono::minutes max_preview_wait{1};
 
 // Why the video has no code; empty if it has one or may still get one.
 std::string preview_blocker(
-    const page_translator& tr, const media_view& v, const media_part& video, const video_preview* preview)
+    const page_translator& tr, const media_view& view, const media_part& video, const video_preview* preview)
 {
-    if (!v.api_key)
+    if (!view.api_key)
         return tr.text(say("This course has no Boomstream API key yet."));
-    if (!subscription_of(v.media, video))
+    if (!subscription_of(view.media, video))
         return tr.text(say("This video has no subscription. Enter one in the course settings."));
     if (preview == nullptr || !preview->code.empty())
         return {};
@@ -61,25 +61,25 @@ async::task<http::response> video_preview_page(gateway& app, http::request& requ
     std::map<std::string, video_preview> previews;
     player_status status{};
     bool needs_window_check = false;
-    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         status = load_player_status(tx, id);
         needs_window_check = have_all_left_for_window(tx, id);
         if (may_watch)
             previews = load_video_previews(tx, app.keys, id);
         return read_media_view(tx, app, id);
     });
-    const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
+    const auto& lesson = require_course_lesson(view, path_id(request, "lesson_id"));
     const page_translator tr(app.pages, who);
-    auto data = lesson_header_json(app, v.course, v.summary, l, who);
+    auto data = lesson_header_json(app, view.course, view.summary, lesson, who);
     data["is_player_silent"] = status == player_status::silent;
     bool is_waiting = false;
-    for (const auto& video : v.media.existing) {
-        if (video.lesson_id != l.id)
+    for (const auto& video : view.media.existing) {
+        if (video.lesson_id != lesson.id)
             continue;
         const auto found = previews.find(video.boom_media);
         const auto* preview = found == previews.end() ? nullptr : &found->second;
-        const auto blocker = preview_blocker(tr, v, video, preview);
-        nlohmann::json part{{"caption", video_caption(v, video)}, {"blocker", blocker},
+        const auto blocker = preview_blocker(tr, view, video, preview);
+        nlohmann::json part{{"caption", video_caption(view, video)}, {"blocker", blocker},
             {"badge", video_badge_json(tr, &video)}};
         if (preview == nullptr || !blocker.empty())
             data["may_start"] = may_watch;
@@ -90,7 +90,7 @@ async::task<http::response> video_preview_page(gateway& app, http::request& requ
                 app.urls.player_url(video.boom_media, preview->code.expose()), part["caption"]);
             part["frame"]["autoplay"] = !data.contains("parts");
             part["frame"]["needs_window_check"] = needs_window_check;
-            part["frame"]["confirm_path"] = lesson_admin_path(id, l.id) + "/playback";
+            part["frame"]["confirm_path"] = lesson_admin_path(id, lesson.id) + "/playback";
         }
         data["parts"].push_back(std::move(part));
     }

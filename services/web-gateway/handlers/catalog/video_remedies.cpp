@@ -20,20 +20,20 @@ namespace coursegate::web_gateway {
 namespace {
 
 // After a crash between the call and the commit, the video's next check finds it in the subscription.
-async::task<void> add_to_subscription(gateway& app, const actor& by, const media_view& v, std::string code)
+async::task<void> add_to_subscription(gateway& app, const actor& by, const media_view& view, std::string code)
 {
-    const auto video = std::ranges::find(v.media.existing, code, &media_part::boom_media);
-    if (video == v.media.existing.end())
+    const auto video = std::ranges::find(view.media.existing, code, &media_part::boom_media);
+    if (video == view.media.existing.end())
         throw site::validation_error("video", say("This lesson no longer has a video."));
-    const auto& subscription = subscription_of(v.media, *video);
+    const auto& subscription = subscription_of(view.media, *video);
     std::optional problem =
-        v.api_key ? credential_problem::subscription_not_found : credential_problem::wrong_api_key;
-    if (v.api_key && subscription)
-        problem = co_await app.checks.boomstream.add_video(*v.api_key, *subscription, code);
+        view.api_key ? credential_problem::subscription_not_found : credential_problem::wrong_api_key;
+    if (view.api_key && subscription)
+        problem = co_await app.checks.boomstream.add_video(*view.api_key, *subscription, code);
     if (problem)
         throw site::validation_error("video", problem_message(*problem));
     co_await app.db.transact(
-        [&](db::transaction& tx) { record_added_to_subscription(tx, by, v.course.id, *video); });
+        [&](db::transaction& tx) { record_added_to_subscription(tx, by, view.course.id, *video); });
 }
 
 // Never empty.
@@ -60,18 +60,18 @@ async::task<http::response> video_remedy_form(gateway& app, http::request& reque
 {
     const auto course_id = path_id(request, "course_id");
     require_can_edit(who, course_id);
-    auto f = submitted_form(request, form::signed_in_limits);
-    const auto action =
-        site::validate_one_of(f.text("action"), "action", {"add_to_subscription", "move", "needs_no_video"});
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    const auto action = site::validate_one_of(
+        submitted.text("action"), "action", {"add_to_subscription", "move", "needs_no_video"});
     const bool adds = action == "add_to_subscription", moves = action == "move";
-    const auto video = adds ? f.text("video") : std::string();
-    const auto lessons = adds ? std::vector<std::int64_t>{0} : named_lessons(f);
+    const auto video = adds ? submitted.text("video") : std::string();
+    const auto lessons = adds ? std::vector<std::int64_t>{0} : named_lessons(submitted);
     const auto lesson_id = lessons.front();
-    const auto target_id = moves ? f.id("to_lesson") : 0;
-    const int confirmed = moves ? read_confirmed_loss(f) : 0;
-    f.reject_unread_fields();
+    const auto target_id = moves ? submitted.id("to_lesson") : 0;
+    const int confirmed = moves ? read_confirmed_loss(submitted) : 0;
+    submitted.reject_unread_fields();
 
-    const auto v =
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, course_id); });
     const auto by = who.as_actor(request);
     int gaining = 0;
@@ -80,17 +80,18 @@ async::task<http::response> video_remedy_form(gateway& app, http::request& reque
             return mark_as_needing_no_video(tx, by, course_id, lessons);
         gaining = count_students_gaining_by_move(tx, course_id, lesson_id, target_id);
         if (gaining <= confirmed)
-            move_videos(tx, by, v.course, lesson_id, target_id);
+            move_videos(tx, by, view.course, lesson_id, target_id);
     };
     auto error = co_await catch_form_error_text(
-        app.pages, who, adds ? add_to_subscription(app, by, v, video) : app.db.transact(save));
+        app.pages, who, adds ? add_to_subscription(app, by, view, video) : app.db.transact(save));
     if (!error.empty())
         co_return co_await render_lessons_tab(app, request, who, std::move(error));
     if (gaining > confirmed)
-        co_return confirm_access_loss(app, request, who, v.course, f,
+        co_return confirm_access_loss(app, request, who, view.course, submitted,
             move_question(
                 page_translator(app.pages, who), gaining, "/admin/courses/" + std::to_string(course_id)));
-    const auto shown = adds ? std::ranges::find(v.media.existing, video, &media_part::boom_media)->lesson_id
+    const auto shown = adds
+                           ? std::ranges::find(view.media.existing, video, &media_part::boom_media)->lesson_id
                        : moves ? target_id
                                : lesson_id;
     co_return http::response::redirect(path_of_lesson_row(course_id, shown, "videos"));

@@ -118,37 +118,38 @@ async::task<http::response> media_choice_page(gateway& app, http::request& reque
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id); // Boomstream is asked with the author's key
-    const auto v =
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
-    const auto found = co_await fetch_project_videos(app, v);
+    const auto found = co_await fetch_project_videos(app, view);
 
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
     data["media_path"] = path_of_media(id);
-    if (!v.api_key)
+    if (!view.api_key)
         data["wrong"] = tr.text(say("This course has no Boomstream API key yet."));
     else if (found.videos.empty())
         data["wrong"] = tr.text(found.problem ? problem_message(*found.problem)
                                               : say("No videos found in this Boomstream project."));
-    video_options all(v.media, found.videos);
+    video_options all(view.media, found.videos);
     auto& modules = data["modules"] = nlohmann::json::array();
     std::size_t shown = 0;
     std::size_t without = 0;
-    for (const auto& l : v.media.structure) {
-        if (l.is_removed || ++shown > max_lessons_per_form)
+    for (const auto& lesson : view.media.structure) {
+        if (lesson.is_removed || ++shown > max_lessons_per_form)
             continue;
-        without += !all.has_video(l.id);
+        without += !all.has_video(lesson.id);
         nlohmann::json one;
-        one["field"] = lesson_field_name(l.id);
-        one["lesson_title"] = numbered_lesson_title(l);
-        const auto* video = all.video_of(l.id);
+        one["field"] = lesson_field_name(lesson.id);
+        one["lesson_title"] = numbered_lesson_title(lesson);
+        const auto* video = all.video_of(lesson.id);
         one["poster"] = video ? video->poster : "";
         one["badge"] = video_badge_json(tr, video);
-        one["videos"] = all.options_for(l.id);
-        one["is_found"] = all.is_matched(l.id);
-        one["is_missing"] = !all.is_matched(l.id) && !all.has_video(l.id);
-        if (modules.empty() || modules.back()["module_id"] != l.module_id)
-            modules.push_back({{"module_id", l.module_id}, {"module_title", numbered_module_title(l)}});
+        one["videos"] = all.options_for(lesson.id);
+        one["is_found"] = all.is_matched(lesson.id);
+        one["is_missing"] = !all.is_matched(lesson.id) && !all.has_video(lesson.id);
+        if (modules.empty() || modules.back()["module_id"] != lesson.module_id)
+            modules.push_back(
+                {{"module_id", lesson.module_id}, {"module_title", numbered_module_title(lesson)}});
         modules.back()["lessons"].push_back(std::move(one));
     }
     data["may_choose"] = !found.videos.empty() && shown > 0;
@@ -162,17 +163,17 @@ async::task<http::response> media_choice_form(gateway& app, http::request& reque
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request, form::signed_in_limits);
-    const auto v =
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     std::map<std::int64_t, std::optional<available_video>> choices;
-    for (const auto& l : v.media.structure) {
-        const auto field = lesson_field_name(l.id);
-        if (const auto value = f.text_if_sent(field.c_str()))
-            choices.emplace(l.id, parse_selected_video(*value, field));
+    for (const auto& lesson : view.media.structure) {
+        const auto field = lesson_field_name(lesson.id);
+        if (const auto value = submitted.text_if_sent(field.c_str()))
+            choices.emplace(lesson.id, parse_selected_video(*value, field));
     }
-    f.reject_unread_fields();
-    auto text = media_table_text(page_translator(app.pages, who), apply_video_choices(v.media, choices));
+    submitted.reject_unread_fields();
+    auto text = media_table_text(page_translator(app.pages, who), apply_video_choices(view.media, choices));
     co_return co_await preview_media_changes(app, who, id, std::move(text));
 }
 

@@ -77,35 +77,36 @@ feed_reader::feed_reader(async::executor ex, db::pool& db)
 
 feed_reader::~feed_reader() = default;
 
-feed_position feed_reader::attach(const std::shared_ptr<follower>& f, const feed_position& caught_up_to)
+feed_position feed_reader::attach(
+    const std::shared_ptr<follower>& subscriber, const feed_position& caught_up_to)
 {
     if (followers_.empty())
         position_ = caught_up_to; // without followers the reader stood still, so its position is stale
-    followers_.insert(f);
+    followers_.insert(subscriber);
     followers_gauge().set(static_cast<double>(followers_.size()));
     wake();
     return position_;
 }
 
-void feed_reader::detach(const std::shared_ptr<follower>& f)
+void feed_reader::detach(const std::shared_ptr<follower>& subscriber)
 {
-    followers_.erase(f);
+    followers_.erase(subscriber);
     followers_gauge().set(static_cast<double>(followers_.size()));
 }
 
 void feed_reader::dispatch(const feed_item_ptr& item)
 {
-    for (const auto& f : followers_) {
-        if (f->is_overflowed || !f->filter.matches(*item))
+    for (const auto& subscriber : followers_) {
+        if (subscriber->is_overflowed || !subscriber->filter.matches(*item))
             continue;
-        if (f->items.size() >= max_buffered) {
-            f->is_overflowed = true;
-            f->items.clear();
+        if (subscriber->items.size() >= max_buffered) {
+            subscriber->is_overflowed = true;
+            subscriber->items.clear();
             dropped_streams_counter().increment();
         }
         else
-            f->items.push_back(item);
-        f->arrived.set();
+            subscriber->items.push_back(item);
+        subscriber->arrived.set();
     }
 }
 

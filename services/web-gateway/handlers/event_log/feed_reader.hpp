@@ -62,7 +62,8 @@ public:
     class follower
     {
     public:
-        follower(async::executor ex, feed_filter f) : filter(std::move(f)), arrived(std::move(ex)) {}
+        follower(async::executor ex, feed_filter wanted) : filter(std::move(wanted)), arrived(std::move(ex))
+        {}
 
         feed_filter filter;
         std::deque<feed_item_ptr> items;
@@ -73,8 +74,8 @@ public:
 
     // Starts to fill the follower with everything after the returned position. `caught_up_to` is how far the
     // follower has read the table by itself; if it is the only follower, the reader continues from there.
-    feed_position attach(const std::shared_ptr<follower>& f, const feed_position& caught_up_to);
-    void detach(const std::shared_ptr<follower>& f);
+    feed_position attach(const std::shared_ptr<follower>& subscriber, const feed_position& caught_up_to);
+    void detach(const std::shared_ptr<follower>& subscriber);
     std::size_t follower_count() const { return followers_.size(); }
     // Everything up to here was handed to the followers.
     const feed_position& position() const { return position_; }
@@ -89,8 +90,9 @@ public:
     class scoped_follower
     {
     public:
-        scoped_follower(feed_reader& log, std::shared_ptr<follower> f, const feed_position& caught_up_to)
-            : reader_at(log.attach(f, caught_up_to)), log_(log), follower_(std::move(f))
+        scoped_follower(
+            feed_reader& log, std::shared_ptr<follower> subscriber, const feed_position& caught_up_to)
+            : reader_at(log.attach(subscriber, caught_up_to)), log_(log), follower_(std::move(subscriber))
         {}
         ~scoped_follower() { log_.detach(follower_); }
         scoped_follower(const scoped_follower&) = delete;

@@ -17,7 +17,7 @@ constexpr std::chrono::milliseconds disconnect_check_interval{500};
 // What one client wants and how far it has come.
 struct client_stream
 {
-    gateway& g;
+    gateway& app;
     http::stream_writer& out;
     feed_filter filter;
     feed_cursor from;
@@ -40,37 +40,37 @@ struct client_stream
 };
 
 // Sends the items in `pending`. False: the stream is over.
-async::task<bool> send_pending(client_stream& w)
+async::task<bool> send_pending(client_stream& stream)
 {
-    if (w.pending.empty())
+    if (stream.pending.empty())
         co_return true;
-    const auto bytes = co_await w.formatter.format_events(w.pending);
-    w.pending.clear();
+    const auto bytes = co_await stream.formatter.format_events(stream.pending);
+    stream.pending.clear();
     if (!bytes)
         co_return false;
     if (bytes->empty())
         co_return true;
-    co_return co_await w.out.write(*bytes);
+    co_return co_await stream.out.write(*bytes);
 }
 
 // Followers read one at a time, so that the database has connections left for other work.
-async::task<feed_page> read_feed_page(client_stream& w, std::optional<feed_position> up_to)
+async::task<feed_page> read_feed_page(client_stream& stream, std::optional<feed_position> up_to)
 {
-    const auto permit = co_await w.g.user_limits.event_replays.acquire("log");
-    co_return co_await w.g.db.transact(
-        [&](db::transaction& tx) { return read_feed(tx, w.from.after, replay_rows, up_to); });
+    const auto permit = co_await stream.app.user_limits.event_replays.acquire("log");
+    co_return co_await stream.app.db.transact(
+        [&](db::transaction& tx) { return read_feed(tx, stream.from.after, replay_rows, up_to); });
 }
 
 // Writes what the table has up to `up_to`. False: the stream is over.
-async::task<bool> send_backlog(client_stream& w, std::optional<feed_position> up_to)
+async::task<bool> send_backlog(client_stream& stream, std::optional<feed_position> up_to)
 {
-    while (w.out.is_open()) {
-        const auto page = co_await read_feed_page(w, up_to);
+    while (stream.out.is_open()) {
+        const auto page = co_await read_feed_page(stream, up_to);
         if (page.is_ahead)
-            w.from = co_await w.g.db.read_once(feed_end_cursor);
+            stream.from = co_await stream.app.db.read_once(feed_end_cursor);
         for (const auto& row : page.rows)
-            w.enqueue(parse_feed_item(row));
-        const bool there = co_await send_pending(w);
+            stream.enqueue(parse_feed_item(row));
+        const bool there = co_await send_pending(stream);
         if (!there)
             co_return false;
         if (page.rows.size() < static_cast<std::size_t>(replay_rows))
@@ -79,40 +79,40 @@ async::task<bool> send_backlog(client_stream& w, std::optional<feed_position> up
     co_return false;
 }
 
-async::task<void> send_live(client_stream& w)
+async::task<void> send_live(client_stream& stream)
 {
     const auto executor = co_await async::this_executor();
-    const auto me = std::make_shared<feed_reader::follower>(executor, w.filter);
-    const feed_reader::scoped_follower seat(w.g.feed, me, w.from.after);
+    const auto me = std::make_shared<feed_reader::follower>(executor, stream.filter);
+    const feed_reader::scoped_follower seat(stream.app.feed, me, stream.from.after);
 
     // Read from the table what the shared reader handed to other followers while this client caught up.
-    if (w.from.after < seat.reader_at) {
-        const bool there = co_await send_backlog(w, seat.reader_at);
+    if (stream.from.after < seat.reader_at) {
+        const bool there = co_await send_backlog(stream, seat.reader_at);
         if (!there)
             co_return;
     }
 
-    auto last_sent = std::chrono::steady_clock::now() - w.batch_window;
+    auto last_sent = std::chrono::steady_clock::now() - stream.batch_window;
     auto last_write = std::chrono::steady_clock::now();
-    while (w.out.is_open() && !me->is_overflowed) {
+    while (stream.out.is_open() && !me->is_overflowed) {
         const auto now = std::chrono::steady_clock::now();
-        if (!me->items.empty() && now - last_sent >= w.batch_window) {
+        if (!me->items.empty() && now - last_sent >= stream.batch_window) {
             while (!me->items.empty()) {
                 const auto item = me->items.front();
                 me->items.pop_front();
-                if (item->position > w.from.after) // else we had read further than the shared reader
-                    w.enqueue(item);
+                if (item->position > stream.from.after) // else we had read further than the shared reader
+                    stream.enqueue(item);
             }
-            const bool there = co_await send_pending(w);
+            const bool there = co_await send_pending(stream);
             if (!there)
                 co_return;
             last_sent = last_write = now;
             continue;
         }
         if (me->items.empty() && now - last_write >= feed_heartbeat) {
-            w.from.advance_to(w.g.feed.position()); // nothing up to there was for this client
-            const auto bytes = w.cursor_event();
-            const bool there = co_await w.out.write(bytes);
+            stream.from.advance_to(stream.app.feed.position()); // nothing up to there was for this client
+            const auto bytes = stream.cursor_event();
+            const bool there = co_await stream.out.write(bytes);
             if (!there)
                 co_return;
             last_write = now;
@@ -122,7 +122,7 @@ async::task<void> send_live(client_stream& w)
             co_await me->arrived.wait_for(disconnect_check_interval);
         else // sleep, so that new items do not wake us but join the batch
             co_await async::sleep_for(std::min<std::chrono::milliseconds>(
-                std::chrono::ceil<std::chrono::milliseconds>(last_sent + w.batch_window - now),
+                std::chrono::ceil<std::chrono::milliseconds>(last_sent + stream.batch_window - now),
                 disconnect_check_interval));
     }
 }
@@ -151,15 +151,15 @@ http::response sse_response()
 async::task<void> follow_feed(gateway& app, http::stream_writer& out, feed_filter filter, feed_cursor from,
     feed_formatter& formatter, std::chrono::milliseconds batch_window, log::logger log)
 {
-    client_stream w{app, out, std::move(filter), std::move(from), formatter, batch_window};
+    client_stream stream{app, out, std::move(filter), std::move(from), formatter, batch_window};
     try {
         // Tells the client that the stream is open, and how soon to reconnect if it breaks.
-        const auto opening = "retry: 1000\n: following the event log\n" + w.cursor_event();
+        const auto opening = "retry: 1000\n: following the event log\n" + stream.cursor_event();
         bool there = co_await out.write(opening);
         if (there)
-            there = co_await send_backlog(w, std::nullopt);
+            there = co_await send_backlog(stream, std::nullopt);
         if (there)
-            co_await send_live(w);
+            co_await send_live(stream);
     }
     catch (const base::dependency_down& e) {
         // The stream ends and the client resumes where it stopped: nothing is lost by it.

@@ -60,7 +60,7 @@ class raw_event_formatter final : public feed_formatter
 public:
     raw_event_formatter(gateway& app, std::optional<std::string> api_key_hash,
         std::optional<base::uuid> user_id, feed_filter allowed)
-        : g_(app), api_key_hash_(std::move(api_key_hash)), user_id_(user_id), allowed_(std::move(allowed))
+        : app_(app), api_key_hash_(std::move(api_key_hash)), user_id_(user_id), allowed_(std::move(allowed))
     {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>& items) override
@@ -70,11 +70,11 @@ public:
             co_return std::nullopt;
         std::string out;
         for (const auto& one : items) {
-            http::sse_event e;
-            e.id = to_string(one.cursor);
-            e.event = one.item->type;
-            e.data = one.item->data;
-            out += http::format_sse(e);
+            http::sse_event event;
+            event.id = to_string(one.cursor);
+            event.event = one.item->type;
+            event.data = one.item->data;
+            out += http::format_sse(event);
         }
         co_return out;
     }
@@ -87,7 +87,7 @@ private:
         if (!user_id_ || now - checked_at_ < std::chrono::seconds(1))
             co_return true;
         const auto who =
-            co_await g_.db.transact([&](db::transaction& tx) -> std::optional<authenticated_user> {
+            co_await app_.db.transact([&](db::transaction& tx) -> std::optional<authenticated_user> {
                 if (!api_key_hash_)
                     return find_authenticated_user(tx, *user_id_);
                 auto owner = find_api_key(tx, *api_key_hash_);
@@ -98,7 +98,7 @@ private:
         co_return who && who->permissions(right::owner).viewable_courses() == allowed_.visible_courses;
     }
 
-    gateway& g_;
+    gateway& app_;
     std::optional<std::string> api_key_hash_; // nothing: a daemon acts for a person
     std::optional<base::uuid> user_id_;       // nothing: it is the admin token
     feed_filter allowed_;

@@ -69,13 +69,13 @@ std::string without_notification_content(std::string event)
     return all.dump();
 }
 
-feed_record to_feed_record(const events::envelope& e)
+feed_record to_feed_record(const events::envelope& envelope)
 {
     feed_record out;
-    out.event_id = e.id;
-    out.event = without_notification_content(e.serialize());
-    out.type = e.type;
-    set_subject_ids(out, nlohmann::json::parse(e.data, nullptr, false));
+    out.event_id = envelope.id;
+    out.event = without_notification_content(envelope.serialize());
+    out.type = envelope.type;
+    set_subject_ids(out, nlohmann::json::parse(envelope.data, nullptr, false));
     return out;
 }
 

@@ -37,7 +37,7 @@ private:
 // whose erasure would not find them.
 std::string without_notification_content(std::string event);
 
-feed_record to_feed_record(const events::envelope& e);
+feed_record to_feed_record(const events::envelope& envelope);
 // Whom and what an event is about, by its `data`.
 void set_subject_ids(feed_record& out, const nlohmann::json& data);
 

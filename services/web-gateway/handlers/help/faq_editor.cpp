@@ -54,15 +54,15 @@ async::task<http::response> render_faq(gateway& app, const visitor& who, faq_ent
     }
     const nlohmann::json sent{{"question", entered.question}, {"answer", entered.answer}, {"error", error}};
     data["new"] = entered.entry_id.is_nil() ? sent : nlohmann::json{{"error", ""}};
-    for (const auto& e : entries) {
-        auto one = site::json_of(e);
-        one.update({{"heading", e.question}, {"is_open", e.entry_id == entered.entry_id}});
-        if (e.entry_id == entered.entry_id && !error.empty())
+    for (const auto& entry : entries) {
+        auto one = site::json_of(entry);
+        one.update({{"heading", entry.question}, {"is_open", entry.entry_id == entered.entry_id}});
+        if (entry.entry_id == entered.entry_id && !error.empty())
             one.update(sent);
-        if (e.position > 1)
-            one["above"] = e.position - 1;
-        if (e.position < std::ssize(entries))
-            one["below"] = e.position + 1;
+        if (entry.position > 1)
+            one["above"] = entry.position - 1;
+        if (entry.position < std::ssize(entries))
+            one["below"] = entry.position + 1;
         data["entries"].push_back(std::move(one));
     }
     for (const auto& [question, answer] : suggested_faq)
@@ -92,18 +92,18 @@ async::task<http::response> faq_page(gateway& app, http::request& request, const
 // One transaction. Each of the four changes leaves the same list when its form is sent twice.
 async::task<http::response> faq_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request, form::signed_in_limits);
+    auto submitted = submitted_form(request, form::signed_in_limits);
     faq_entry entered;
-    entered.list = f.text("list");
-    entered.question = f.text("question");
-    entered.answer = f.text("answer");
-    if (const auto entry = f.text_if_sent("entry"))
+    entered.list = submitted.text("list");
+    entered.question = submitted.text("question");
+    entered.answer = submitted.text("answer");
+    if (const auto entry = submitted.text_if_sent("entry"))
         entered.entry_id = validate_uuid(*entry, "entry");
     faq_change change{entered.question, entered.answer};
-    if (const auto position = f.text_if_sent("position"))
+    if (const auto position = submitted.text_if_sent("position"))
         change.position = static_cast<int>(validate_number(*position, "position", 1, max_faq_entries));
-    const bool removes = f.text_if_sent("remove").has_value();
-    f.reject_unread_fields();
+    const bool removes = submitted.text_if_sent("remove").has_value();
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto editor = staff_member_of(who);
     const auto error =

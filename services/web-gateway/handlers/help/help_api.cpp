@@ -18,24 +18,24 @@ namespace {
 
 BOOST_DEFINE_ENUM_CLASS(question_state, waiting, done)
 
-nlohmann::json question_json(const question_thread& q)
+nlohmann::json question_json(const question_thread& question)
 {
-    auto out = site::json_of(q);
-    out["messages"] = site::json_of(q.messages);
+    auto out = site::json_of(question);
+    out["messages"] = site::json_of(question.messages);
     return out;
 }
 
-async::task<http::response> list_questions(gateway& app, const http::request& request, question_search s)
+async::task<http::response> list_questions(gateway& app, const http::request& request, question_search search)
 {
     query_reader query(request);
     if (const auto state = query.choice<question_state>("state"))
-        s.is_unanswered = *state == question_state::waiting;
+        search.is_unanswered = *state == question_state::waiting;
     const auto limit = query.limit(20, 100);
-    s.limit = limit + 1;
-    s.skipped = query.offset();
+    search.limit = limit + 1;
+    search.skipped = query.offset();
     query.reject_unread_fields();
-    auto found = co_await app.db.snapshot([&](db::transaction& tx) { return find_questions(tx, s); });
-    const auto cursor = [&](const question_thread&) { return std::to_string(s.skipped + limit); };
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) { return find_questions(tx, search); });
+    const auto cursor = [&](const question_thread&) { return std::to_string(search.skipped + limit); };
     co_return http::response::json(
         200, list_response("questions", std::move(found), limit, question_json, cursor));
 }

@@ -91,16 +91,16 @@ async::task<http::response> render_own_question(
 async::task<http::response> send_question(gateway& app, const http::request& request, const visitor& who,
     std::optional<base::uuid> follows, question_input& entered)
 {
-    auto f = submitted_form(request, form::signed_in_limits);
-    entered.text = f.text("text");
-    if (const auto course = f.text_if_sent("course"))
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    entered.text = submitted.text("text");
+    if (const auto course = submitted.text_if_sent("course"))
         entered.course = validate_number(*course, "course", 0, INT64_MAX);
-    if (f.text_if_sent("lesson"))
-        entered.lesson = f.id("lesson");
-    if (f.text_if_sent("homework"))
-        entered.homework = f.id("homework");
-    const auto once_only = form_idempotency_key(who, request, f);
-    f.reject_unread_fields();
+    if (submitted.text_if_sent("lesson"))
+        entered.lesson = submitted.id("lesson");
+    if (submitted.text_if_sent("homework"))
+        entered.homework = submitted.id("homework");
+    const auto once_only = form_idempotency_key(who, request, submitted);
+    submitted.reject_unread_fields();
     const new_question params{who.user_id, follows, entered.course == 0 ? std::nullopt : entered.course, "",
         entered.text, entered.lesson, entered.homework};
     std::string id;

@@ -24,16 +24,16 @@ nlohmann::json faq_data(db::transaction& tx, const std::vector<question_course>&
     return out;
 }
 
-nlohmann::json conversation_data(const page_translator& tr, const question_thread& q)
+nlohmann::json conversation_data(const page_translator& tr, const question_thread& question)
 {
-    auto out = site::json_of(q);
-    for (const auto& m : q.messages)
+    auto out = site::json_of(question);
+    for (const auto& m : question.messages)
         out["messages"].push_back({{"is_answer", m.is_answer}, {"writer", m.writer},
             {"html", plain_text_to_html(m.text)}, {"when", tr.format_time(m.written_at)}});
-    out["seen"] = q.messages.size();
-    out["beginning"] = excerpt_of(q.messages.front().text, 80);
-    out["waits"] = q.waiting_since.has_value();
-    out["is_answered"] = q.messages.back().is_answer;
+    out["seen"] = question.messages.size();
+    out["beginning"] = excerpt_of(question.messages.front().text, 80);
+    out["waits"] = question.waiting_since.has_value();
+    out["is_answered"] = question.messages.back().is_answer;
     return out;
 }
 

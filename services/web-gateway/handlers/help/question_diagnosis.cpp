@@ -103,15 +103,15 @@ nlohmann::json question_diagnosis_json(
     if (!question.lesson_id) // the state of a guessed lesson would mislead the person who answers
         return out;
     const auto view = load_scoped_student_view(tx, rights_of(who), question.user_id);
-    for (const auto& c : view.courses) {
-        if (c.course.id != question.course_id)
+    for (const auto& enrolled_course : view.courses) {
+        if (enrolled_course.course.id != question.course_id)
             continue;
-        const auto lesson_id = courses::lesson_or_successor(*c.syllabus, *question.lesson_id);
+        const auto lesson_id = courses::lesson_or_successor(*enrolled_course.syllabus, *question.lesson_id);
         const auto diagnose = [&](const visible_lesson& lesson) {
             if (lesson.trail.lesson.id == lesson_id)
                 out = lesson_diagnosis_json(tr, who, question.user_id, lesson);
         };
-        for_each_lesson(view, c, diagnose, lesson_id);
+        for_each_lesson(view, enrolled_course, diagnose, lesson_id);
     }
     return out;
 }

@@ -23,15 +23,15 @@ namespace {
 constexpr std::string_view questions_path = "/admin/questions";
 constexpr int questions_per_page = 20;
 
-nlohmann::json question_data(
-    const page_translator& tr, const visitor& who, const question_thread& q, const site::contact_links& links)
+nlohmann::json question_data(const page_translator& tr, const visitor& who, const question_thread& question,
+    const site::contact_links& links)
 {
-    auto out = conversation_data(tr, q);
+    auto out = conversation_data(tr, question);
     out["once"] = base::to_string(base::new_uuid());
-    out["may_answer"] = may_answer(rights_of(who), q);
-    out["may_list"] = rights_of(who, right::course).can_edit(q.course_id.value_or(0)) &&
-                      std::ranges::any_of(q.messages, &question_message::is_answer);
-    links.add_to(out, q.user_id, q.asker);
+    out["may_answer"] = may_answer(rights_of(who), question);
+    out["may_list"] = rights_of(who, right::course).can_edit(question.course_id.value_or(0)) &&
+                      std::ranges::any_of(question.messages, &question_message::is_answer);
+    links.add_to(out, question.user_id, question.asker);
     return out;
 }
 
@@ -42,14 +42,14 @@ async::task<http::response> render_question(
     const page_translator tr(app.pages, who);
     site::contact_links links;
     nlohmann::json diagnosis;
-    const auto q = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto question = co_await app.db.snapshot([&](db::transaction& tx) {
         auto out = question_for_staff(tx, rights_of(who), id);
         links = {tx, who, {out.user_id}};
         if (!links.path(out.user_id).empty())
             diagnosis = question_diagnosis_json(tx, tr, who, out);
         return out;
     });
-    auto data = question_data(tr, who, q, links);
+    auto data = question_data(tr, who, question, links);
     data.update({{"text", text}, {"error", error}, {"is_first", true}, {"diagnosis", diagnosis}});
     co_return render_admin_page(
         app, who, questions_path, "question", std::move(data), error.empty() ? 200 : 422);
@@ -81,11 +81,11 @@ async::task<http::response> questions_page(gateway& app, http::request& request,
     nlohmann::json data{{"writes_faq", rights_of(who, right::course).can_edit_any()}};
     if (drop_extra_row(found, questions_per_page))
         data["next"] = skipped + questions_per_page;
-    for (const auto& q : found) {
-        auto& list = data[q.waiting_since ? "waiting" : "earlier"];
-        list.push_back(question_data(tr, who, q, links));
+    for (const auto& question : found) {
+        auto& list = data[question.waiting_since ? "waiting" : "earlier"];
+        list.push_back(question_data(tr, who, question, links));
         list.back()["is_first"] = list.size() == 1;
-        list.back()["diagnosis"] = diagnoses[q.question_id];
+        list.back()["diagnosis"] = diagnoses[question.question_id];
     }
     data["none_waits"] = skipped == 0 && (found.empty() || !found.front().waiting_since);
     data["has_earlier"] = !found.empty() && !found.back().waiting_since;
@@ -103,12 +103,12 @@ async::task<http::response> question_page(gateway& app, http::request& request, 
 async::task<http::response> answer_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request, form::signed_in_limits);
-    const auto entered = f.text("text");
-    const auto text = f.text_if_sent("close") ? std::nullopt : std::optional(entered);
-    const auto seen = static_cast<int>(validate_number(f.text("seen"), "seen", 1, 1000));
-    const auto once_only = form_idempotency_key(who, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    const auto entered = submitted.text("text");
+    const auto text = submitted.text_if_sent("close") ? std::nullopt : std::optional(entered);
+    const auto seen = static_cast<int>(validate_number(submitted.text("seen"), "seen", 1, 1000));
+    const auto once_only = form_idempotency_key(who, request, submitted);
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto error =
         co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
@@ -134,11 +134,11 @@ async::task<http::response> question_to_faq_form(gateway& app, http::request& re
     faq_entry entry;
     const auto error =
         co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
-            const auto q = question_for_staff(tx, rights_of(who), id);
-            const auto answer = std::ranges::find_if(q.messages, &question_message::is_answer);
-            entry.list = faq_list_of(q.course_id);
-            entry.question = excerpt_of(q.messages.front().text, max_faq_question_length);
-            entry.answer = answer == q.messages.end() ? "" : answer->text;
+            const auto question = question_for_staff(tx, rights_of(who), id);
+            const auto answer = std::ranges::find_if(question.messages, &question_message::is_answer);
+            entry.list = faq_list_of(question.course_id);
+            entry.question = excerpt_of(question.messages.front().text, max_faq_question_length);
+            entry.answer = answer == question.messages.end() ? "" : answer->text;
             entry = add_faq_entry(tx, by, editor, entry);
         }));
     if (!error.empty())

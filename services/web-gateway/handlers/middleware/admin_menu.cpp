@@ -58,11 +58,11 @@ constexpr std::string_view questions_kind = "questions"; // in accounts.v_today
 std::int64_t count_agenda_items(
     const menu_state& state, std::string_view kind, const site::staff_rights& may, bool to_change)
 {
-    std::int64_t n = 0;
+    std::int64_t count = 0;
     for (const auto& row : state.rows)
         if (row.kind == kind && row.is_visible_to(may, to_change))
-            n += row.n;
-    return n;
+            count += row.n;
+    return count;
 }
 
 struct menu_badge
@@ -79,10 +79,10 @@ menu_badge badge_of(const gateway& app, const site::visitor& who, std::string_vi
     if (path == questions_entry_path)
         return {count_agenda_items(*app.menu, questions_kind, may, true)};
     menu_badge out;
-    for (const auto& e : app.navigation)
-        if (e.place == menu_location::health && may_open_menu_entry(who, e))
+    for (const auto& entry : app.navigation)
+        if (entry.place == menu_location::health && may_open_menu_entry(who, entry))
             out.count += count_agenda_items(
-                *app.menu, e.only_with, rights_of(who, e.needs), e.open_to != audience::staff);
+                *app.menu, entry.only_with, rights_of(who, entry.needs), entry.open_to != audience::staff);
     out.is_critical = out.count > 0;
     const auto readers = faults::readers_for_rights(may);
     std::vector<faults::fault> visible;
@@ -102,9 +102,9 @@ bool is_active_entry(std::string_view here, std::string_view path)
 }
 
 nlohmann::json entry_link(
-    const gateway& app, const site::visitor& who, const navigation_entry& e, const std::string& query)
+    const gateway& app, const site::visitor& who, const navigation_entry& entry, const std::string& query)
 {
-    return {{"link_path", e.path + query}, {"link_title", app.pages.text(who.language, e.title)}};
+    return {{"link_path", entry.path + query}, {"link_title", app.pages.text(who.language, entry.title)}};
 }
 
 } // namespace
@@ -148,17 +148,17 @@ nlohmann::json admin_layout_data(const gateway& app, const site::visitor& who, s
         app.menu->was_shown = true;
     std::map<menu_location, nlohmann::json> links;
     std::optional<menu_location> current_place;
-    for (const auto& e : all_menu_entries(app)) {
-        if (!may_open_menu_entry(who, e))
+    for (const auto& entry : all_menu_entries(app)) {
+        if (!may_open_menu_entry(who, entry))
             continue;
-        const auto badge = badge_of(app, who, e.path);
-        const bool is_alarm = e.path == health_path && badge.count > 0;
-        const bool is_here = e.place != menu_location::create && e.place != menu_location::course &&
-                             is_active_entry(here, e.path);
+        const auto badge = badge_of(app, who, entry.path);
+        const bool is_alarm = entry.path == health_path && badge.count > 0;
+        const bool is_here = entry.place != menu_location::create && entry.place != menu_location::course &&
+                             is_active_entry(here, entry.path);
         if (is_here)
-            current_place = e.place;
-        links[e.place].push_back(
-            {{"path", e.path}, {"name", app.pages.text(who.language, e.title)}, {"chosen", is_here},
+            current_place = entry.place;
+        links[entry.place].push_back(
+            {{"path", entry.path}, {"name", app.pages.text(who.language, entry.title)}, {"chosen", is_here},
                 {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
                 {"tone", badge.is_critical ? "bad"
                          : is_alarm        ? "moving"
@@ -190,12 +190,13 @@ nlohmann::json admin_layout_data(const gateway& app, const site::visitor& who, s
 nlohmann::json course_tabs(const gateway& app, const site::visitor& who, std::int64_t course_id)
 {
     auto out = nlohmann::json::array();
-    for (const auto& e : app.navigation) {
-        if (e.place != menu_location::course || !may_open_menu_entry(who, e))
+    for (const auto& entry : app.navigation) {
+        if (entry.place != menu_location::course || !may_open_menu_entry(who, entry))
             continue;
-        const auto permissions = rights_of(who, e.needs);
-        if (e.open_to == audience::staff ? permissions.can_view(course_id) : permissions.can_edit(course_id))
-            out.push_back(entry_link(app, who, e, "?course=" + std::to_string(course_id)));
+        const auto permissions = rights_of(who, entry.needs);
+        if (entry.open_to == audience::staff ? permissions.can_view(course_id)
+                                             : permissions.can_edit(course_id))
+            out.push_back(entry_link(app, who, entry, "?course=" + std::to_string(course_id)));
     }
     return out;
 }

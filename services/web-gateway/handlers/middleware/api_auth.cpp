@@ -113,27 +113,27 @@ bool is_read_request(const http::request& request)
 }
 
 // Throws `request_error`. If the body or the query names a course, the handler must check that course.
-void authorize_call(const route_policy& n, const api_call& call, const std::optional<key_caller>& key)
+void authorize_call(const route_policy& policy, const api_call& call, const std::optional<key_caller>& key)
 {
     if (!key)
         return;
-    if (n.access == access_level::admin_token)
+    if (policy.access == access_level::admin_token)
         throw forbidden("This endpoint requires the admin token, not an API key.");
-    if ((n.access == access_level::daemons) != key->acts_as_itself)
+    if ((policy.access == access_level::daemons) != key->acts_as_itself)
         throw forbidden(key->acts_as_itself ? "Service requests must identify a user in X-Actor."
                                             : "This endpoint only accepts service requests without X-Actor.");
-    if (n.access == access_level::daemons)
+    if (policy.access == access_level::daemons)
         return;
-    if (!key->has_scope(n.scope))
-        throw forbidden("This API key is missing the scope \"" + std::string(n.scope) + "\".");
-    if (n.access == access_level::any_user)
+    if (!key->has_scope(policy.scope))
+        throw forbidden("This API key is missing the scope \"" + std::string(policy.scope) + "\".");
+    if (policy.access == access_level::any_user)
         return;
     if (!call.staff.rights.is_staff())
         throw forbidden(missing_permission_message(call.who));
-    if (n.access == access_level::any_staff)
+    if (policy.access == access_level::any_staff)
         return;
     const auto course_id = path_id(call.request, "course_id");
-    if (n.access == access_level::course_repair)
+    if (policy.access == access_level::course_repair)
         require_can_repair(call.staff.rights, course_id, "course_id");
     else if (is_read_request(call.request))
         require_can_view(call.staff.rights, course_id, "course_id");
@@ -151,13 +151,13 @@ request_error unauthorized_error(bool brought_something)
 // Some handlers have their own, more detailed dry run. The others refuse the field "dry_run" before they do anything,
 // and then run again here without it.
 async::task<http::response> run_with_dry_run_support(
-    gateway& app, api_call& call, const route_policy& n, const api_handler& u)
+    gateway& app, api_call& call, const route_policy& policy, const api_handler& handler)
 {
     try {
-        co_return co_await u(app, call);
+        co_return co_await handler(app, call);
     }
     catch (const request_error& error) {
-        if (error.slug() != slug::unknown_field || error.field() != "dry_run" || n.has_external_effects)
+        if (error.slug() != slug::unknown_field || error.field() != "dry_run" || policy.has_external_effects)
             throw;
     }
     auto body = nlohmann::json::parse(call.request.body);
@@ -166,7 +166,7 @@ async::task<http::response> run_with_dry_run_support(
     call.is_dry_run = body["dry_run"].get<bool>();
     body.erase("dry_run");
     call.request.body = body.dump();
-    co_return co_await u(app, call);
+    co_return co_await handler(app, call);
 }
 
 // Thrown to roll the transaction back.
@@ -194,8 +194,8 @@ async::task<http::response> dry_run_write(
 }
 
 // Returns the handler's response, or rejects the caller. Sets `left` in both cases.
-async::task<http::response> authenticate_and_run(gateway& app, http::request& request, route_policy n,
-    const api_handler& u, std::optional<rate_limit_status>& left)
+async::task<http::response> authenticate_and_run(gateway& app, http::request& request, route_policy policy,
+    const api_handler& handler, std::optional<rate_limit_status>& left)
 {
     const auto bearer = bearer_token(request);
     std::optional<key_caller> key;
@@ -211,34 +211,35 @@ async::task<http::response> authenticate_and_run(gateway& app, http::request& re
         if (left && !left->allowed)
             co_return too_many_requests(*left);
     }
-    auto c = make_api_call(key, request, n.team_permission);
-    add_caller_to_log(request, c.by.through ? c.by.who + " by " + *c.by.through : c.by.who);
-    authorize_call(n, c, key);
-    const user_limits::work respond = [&] { return run_with_dry_run_support(app, c, n, u); };
-    if (c.user_id)
+    auto call = make_api_call(key, request, policy.team_permission);
+    add_caller_to_log(request, call.by.through ? call.by.who + " by " + *call.by.through : call.by.who);
+    authorize_call(policy, call, key);
+    const user_limits::work respond = [&] { return run_with_dry_run_support(app, call, policy, handler); };
+    if (call.user_id)
         co_return co_await app.user_limits.run_for_user(
-            u.limit_key(caller_limit_key(c)), request, respond, u.is_long_poll());
-    if (u.is_long_poll()) // its daemon limits how many wait
+            handler.limit_key(caller_limit_key(call)), request, respond, handler.is_long_poll());
+    if (handler.is_long_poll()) // its daemon limits how many wait
         co_return co_await respond();
-    co_return co_await app.user_limits.run_for_program(u.limit_key(c.by.who), respond);
+    co_return co_await app.user_limits.run_for_program(handler.limit_key(call.by.who), respond);
 }
 
-async::task<std::optional<body_sender>> find_api_sender(gateway& app, http::request& request, route_policy n)
+async::task<std::optional<body_sender>> find_api_sender(
+    gateway& app, http::request& request, route_policy policy)
 {
     const auto bearer = bearer_token(request);
     if (!bearer)
         co_return std::nullopt;
     body_sender out;
-    out.is_staff = n.access != access_level::any_user;
+    out.is_staff = policy.access != access_level::any_user;
     if (base::equal_in_constant_time(*bearer, app.admin_token.expose()))
         co_return out;
     const api_work check = [&](std::optional<rate_limit_status>&) -> async::task<http::response> {
         const auto key = co_await identify_key_caller(app, request);
         if (key) {
-            const auto c = make_api_call(key, request, n.team_permission);
-            out.name = c.by.who;
-            authorize_call(n, c, key);
-            out.name = c.user_id ? caller_limit_key(c) : c.daemon;
+            const auto call = make_api_call(key, request, policy.team_permission);
+            out.name = call.by.who;
+            authorize_call(policy, call, key);
+            out.name = call.user_id ? caller_limit_key(call) : call.daemon;
         }
         co_return http::response();
     };
@@ -256,9 +257,9 @@ async::task<std::optional<body_sender>> find_api_sender(gateway& app, http::requ
 
 } // namespace
 
-sender_lookup api_sender_lookup(gateway& app, route_policy n)
+sender_lookup api_sender_lookup(gateway& app, route_policy policy)
 {
-    return [&app, n](http::request& request) { return find_api_sender(app, request, n); };
+    return [&app, policy](http::request& request) { return find_api_sender(app, request, policy); };
 }
 
 std::string caller_limit_key(const api_call& call)
@@ -266,14 +267,15 @@ std::string caller_limit_key(const api_call& call)
     return call.user_id ? base::to_string(*call.user_id) : std::string();
 }
 
-guarded_handler with_api_auth(gateway& app, route_policy n, api_handler u)
+guarded_handler with_api_auth(gateway& app, route_policy policy, api_handler handler)
 {
-    const auto serve = [&app, n, u](http::request& request) {
-        return run_api_call(request, [&app, &request, n, &u](std::optional<rate_limit_status>& left) {
-            return authenticate_and_run(app, request, n, u, left);
-        });
+    const auto serve = [&app, policy, handler](http::request& request) {
+        return run_api_call(
+            request, [&app, &request, policy, &handler](std::optional<rate_limit_status>& left) {
+                return authenticate_and_run(app, request, policy, handler, left);
+            });
     };
-    return {serve, api_sender_lookup(app, n)};
+    return {serve, api_sender_lookup(app, policy)};
 }
 
 async::task<http::response> write_idempotently(gateway& app, const http::request& request, const actor& by,

@@ -39,20 +39,20 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
         async::wait_queue waiting;
     };
 
-    explicit memory_pool(body_budget_limits::share s) : limit(s) {}
+    explicit memory_pool(body_budget_limits::share share) : limit(share) {}
 
-    bool fits(const waiter& c) const
+    bool fits(const waiter& request) const
     {
-        const auto theirs = used_by.find(c.network);
-        return used + c.bytes <= limit.total &&
-               (theirs == used_by.end() || theirs->second + c.bytes <= limit.per_network);
+        const auto theirs = used_by.find(request.network);
+        return used + request.bytes <= limit.total &&
+               (theirs == used_by.end() || theirs->second + request.bytes <= limit.per_network);
     }
 
-    async::wait_queue::grant acquire(const waiter& c)
+    async::wait_queue::grant acquire(const waiter& request)
     {
-        used += c.bytes;
-        used_by[c.network] += c.bytes;
-        return {this, [all = shared_from_this(), network = c.network, bytes = c.bytes](
+        used += request.bytes;
+        used_by[request.network] += request.bytes;
+        return {this, [all = shared_from_this(), network = request.network, bytes = request.bytes](
                           memory_pool*) { all->release(network, bytes); }};
     }
 
@@ -62,7 +62,8 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
         if ((used_by[network] -= bytes) == 0)
             used_by.erase(network);
         // Networks take turns, so that more accounts in one network make nobody else wait longer.
-        std::ranges::stable_partition(queue, [&](const waiter* c) { return c->network != network; });
+        std::ranges::stable_partition(
+            queue, [&](const waiter* request) { return request->network != network; });
         for (auto* const c : queue)
             if (!c->waiting.empty() && fits(*c))
                 c->waiting.wake_first(acquire(*c));

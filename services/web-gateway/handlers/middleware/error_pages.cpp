@@ -136,11 +136,11 @@ nlohmann::json access_contacts_json(db::transaction& tx, const std::vector<std::
 {
     const auto known = courses.empty() ? std::vector<course>() : list_courses(tx);
     auto out = nlohmann::json::array();
-    for (const auto& p : list_access_contacts(tx, courses)) {
-        const auto of = std::ranges::find(known, p.course_id, &course::id);
-        out.push_back(
-            {{"person", p.name}, {"address", site::display_email(p.email)}, {"is_admin", p.course_id == 0},
-                {"course_title", of == known.end() ? std::to_string(p.course_id) : of->name()}});
+    for (const auto& contact : list_access_contacts(tx, courses)) {
+        const auto of = std::ranges::find(known, contact.course_id, &course::id);
+        out.push_back({{"person", contact.name}, {"address", site::display_email(contact.email)},
+            {"is_admin", contact.course_id == 0},
+            {"course_title", of == known.end() ? std::to_string(contact.course_id) : of->name()}});
     }
     return out;
 }

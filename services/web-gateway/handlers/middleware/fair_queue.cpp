@@ -26,28 +26,28 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
         ~wait_guard() { all.erase_if_idle(name); }
     };
 
-    explicit impl(const limits& l) : config(l) {}
+    explicit impl(const limits& configured) : config(configured) {}
 
-    bool has_capacity(const caller& c) const
+    bool has_capacity(const caller& state) const
     {
-        return c.running < config.per_caller && (config.total == 0 || running < config.total);
+        return state.running < config.per_caller && (config.total == 0 || running < config.total);
     }
 
-    async::wait_queue::grant grant_permit(entry& e)
+    async::wait_queue::grant grant_permit(entry& caller_entry)
     {
-        ++e.second.running;
+        ++caller_entry.second.running;
         ++running;
-        e.second.last_served = ++sequence;
-        return {&e, [all = shared_from_this()](entry* left) { all->release_permit(*left); }};
+        caller_entry.second.last_served = ++sequence;
+        return {&caller_entry, [all = shared_from_this()](entry* left) { all->release_permit(*left); }};
     }
 
-    void release_permit(entry& e)
+    void release_permit(entry& caller_entry)
     {
-        --e.second.running;
+        --caller_entry.second.running;
         --running;
-        if (auto* const next = pick_next_caller(e))
+        if (auto* const next = pick_next_caller(caller_entry))
             next->second.waiting.wake_first(grant_permit(*next));
-        erase_if_idle(e.first);
+        erase_if_idle(caller_entry.first);
     }
 
     void erase_if_idle(const std::string& name)
@@ -64,10 +64,10 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
         const auto rank = [](const caller& c) {
             return std::tuple(!c.waiting.has_urgent(), c.running, c.last_served);
         };
-        const auto consider = [&](entry& e) {
-            const auto& c = e.second;
+        const auto consider = [&](entry& caller_entry) {
+            const auto& c = caller_entry.second;
             if (!c.waiting.empty() && has_capacity(c) && (next == nullptr || rank(c) < rank(next->second)))
-                next = &e;
+                next = &caller_entry;
         };
         if (config.total == 0)
             consider(left);

@@ -25,18 +25,19 @@ BOOST_DESCRIBE_STRUCT(provider_health, (),
         pending_expiry_updates))
 
 using site::json_of;
-nlohmann::json json_of(const user& u);
-nlohmann::json json_of(const course& c);
-nlohmann::json json_of(const lesson& l);
-nlohmann::json json_of(const media_part& m);
-nlohmann::json json_of(const access_rule& r);
-nlohmann::json json_of(const governing_rule& r);
-nlohmann::json json_of(const subscription_use& u);
-nlohmann::json json_of(const std::optional<course_health>& h); // a course that was never read is not healthy
-nlohmann::json json_of(const std::optional<provider_health>& h, const course& c);
-nlohmann::json json_of(const trail_grant& g);
-nlohmann::json json_of(const sync_estimate& e);
-nlohmann::json json_of(const boomstream_audit& a); // without its findings
+nlohmann::json json_of(const user& account);
+nlohmann::json json_of(const course& course);
+nlohmann::json json_of(const lesson& lesson);
+nlohmann::json json_of(const media_part& video);
+nlohmann::json json_of(const access_rule& rule);
+nlohmann::json json_of(const governing_rule& rule);
+nlohmann::json json_of(const subscription_use& usage);
+nlohmann::json json_of(
+    const std::optional<course_health>& health); // a course that was never read is not healthy
+nlohmann::json json_of(const std::optional<provider_health>& health, const course& course);
+nlohmann::json json_of(const trail_grant& grant);
+nlohmann::json json_of(const sync_estimate& estimate);
+nlohmann::json json_of(const boomstream_audit& audit); // without its findings
 nlohmann::json progress_json(const access_trail& trail);
 
 } // namespace coursegate::web_gateway

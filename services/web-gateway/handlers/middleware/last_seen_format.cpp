@@ -2,14 +2,14 @@
 
 namespace coursegate::web_gateway {
 
-std::string format_last_seen(const page_translator& tr, const std::optional<base::time_point>& t)
+std::string format_last_seen(const page_translator& tr, const std::optional<base::time_point>& time)
 {
     using texts::say;
-    if (!t)
+    if (!time)
         return {};
-    const auto days = std::chrono::floor<std::chrono::hours>(tr.now() - *t).count() / 24;
+    const auto days = std::chrono::floor<std::chrono::hours>(tr.now() - *time).count() / 24;
     if (days < 2)
-        return tr.time_ago(*t);
+        return tr.time_ago(*time);
     if (days < 14)
         return tr.plural(say("{n} day ago"), say("{n} days ago"), days);
     if (days < 60)

@@ -8,6 +8,6 @@ namespace coursegate::web_gateway {
 using site::page_translator;
 
 // Empty: never.
-std::string format_last_seen(const page_translator& tr, const std::optional<base::time_point>& t);
+std::string format_last_seen(const page_translator& tr, const std::optional<base::time_point>& time);
 
 } // namespace coursegate::web_gateway

@@ -42,10 +42,10 @@ void convert_to_legacy_error(http::response& response)
     response.headers.set("Content-Type", "application/json");
 }
 
-void use_legacy_errors(http::route& r)
+void use_legacy_errors(http::route& route)
 {
-    r.handler = std::bind_front(handle_legacy_request, std::move(r.handler));
-    r.admit = std::bind_front(admit_legacy_body, std::move(r.admit));
+    route.handler = std::bind_front(handle_legacy_request, std::move(route.handler));
+    route.admit = std::bind_front(admit_legacy_body, std::move(route.admit));
 }
 
 } // namespace coursegate::web_gateway

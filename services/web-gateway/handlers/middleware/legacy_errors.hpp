@@ -14,8 +14,8 @@ bool is_legacy_api_path(std::string_view path);
 // response below 400 stays as it is.
 void convert_to_legacy_error(http::response& response);
 
-// Makes `r` use this format for errors of both the gateway and the daemon. A daemon that hangs or responds with
+// Makes `route` use this format for errors of both the gateway and the daemon. A daemon that hangs or responds with
 // garbage gives 503, the only failure status that legacy clients know.
-void use_legacy_errors(http::route& r);
+void use_legacy_errors(http::route& route);
 
 } // namespace coursegate::web_gateway

@@ -44,16 +44,18 @@ async::task<std::shared_ptr<live_pages::page>> live_pages::subscribe(
 
 // While the query runs, the page is notified of every event, so no change is lost between the query and the
 // first event.
-async::task<void> live_pages::resync(std::shared_ptr<page> p)
+async::task<void> live_pages::resync(std::shared_ptr<page> open_page)
 {
-    unknown_.insert(p.get());
-    p->needs_resync = false;
+    unknown_.insert(open_page.get());
+    open_page->needs_resync = false;
     std::int64_t age = 0;
-    if (std::exchange(p->may_be_stale_, false))
-        age = std::chrono::ceil<std::chrono::seconds>(std::chrono::steady_clock::now() - p->shown_at).count();
-    auto facts = co_await db_.read_once(
-        [user_id = p->user_id, age](db::transaction& tx) { return load_page_subscriber(tx, user_id, age); });
-    p->index_ids(std::move(facts));
+    if (std::exchange(open_page->may_be_stale_, false))
+        age = std::chrono::ceil<std::chrono::seconds>(std::chrono::steady_clock::now() - open_page->shown_at)
+                  .count();
+    auto facts = co_await db_.read_once([user_id = open_page->user_id, age](db::transaction& tx) {
+        return load_page_subscriber(tx, user_id, age);
+    });
+    open_page->index_ids(std::move(facts));
 }
 
 void live_pages::notify(const std::optional<base::uuid>& user_id,
@@ -65,10 +67,10 @@ void live_pages::notify(const std::optional<base::uuid>& user_id,
     for (auto* p : unknown_)
         p->wake();
     if (!user_id && !stepik_user_id) {
-        for (const auto& [id, p] : by_user_)
-            if (course_id &&
-                std::find(p->courses_.begin(), p->courses_.end(), *course_id) != p->courses_.end())
-                enqueue(*p);
+        for (const auto& [id, open_page] : by_user_)
+            if (course_id && std::find(open_page->courses_.begin(), open_page->courses_.end(), *course_id) !=
+                                 open_page->courses_.end())
+                enqueue(*open_page);
         return;
     }
     const bool changes_ids = event_type == "account_linked" || event_type == "student_enrolled";
@@ -92,25 +94,25 @@ void live_pages::resync_all()
     }
 }
 
-void live_pages::enqueue(page& p)
+void live_pages::enqueue(page& open_page)
 {
-    if (!p.is_queued_)
-        waiting_.push_back(p.weak_from_this());
-    p.is_queued_ = true;
+    if (!open_page.is_queued_)
+        waiting_.push_back(open_page.weak_from_this());
+    open_page.is_queued_ = true;
 }
 
 void live_pages::wake_next_batch()
 {
     const auto ticks = static_cast<std::size_t>(max_refresh_spread / tick_interval);
     for (auto n = std::max(min_pages_per_tick, count() / ticks + 1); n > 0 && !waiting_.empty(); --n) {
-        if (const auto p = waiting_.front().lock()) {
-            p->is_queued_ = false;
-            if (p->may_be_stale_) {
-                p->needs_resync = true;
-                p->wakeup.set();
+        if (const auto open_page = waiting_.front().lock()) {
+            open_page->is_queued_ = false;
+            if (open_page->may_be_stale_) {
+                open_page->needs_resync = true;
+                open_page->wakeup.set();
             }
             else
-                p->wake();
+                open_page->wake();
         }
         waiting_.pop_front();
     }

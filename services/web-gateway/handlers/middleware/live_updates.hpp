@@ -40,7 +40,7 @@ public:
     async::task<std::shared_ptr<page>> subscribe(base::uuid user_id, base::uuid session_id, std::int64_t age);
     // Reloads the Stepik id and the courses of the page's user (after an account link or an enrollment), and
     // checks whether the page has missed a change.
-    async::task<void> resync(std::shared_ptr<page> p);
+    async::task<void> resync(std::shared_ptr<page> open_page);
 
     std::size_t count() const { return by_user_.size(); }
     async::signal& first_subscriber_signal() { return first_subscriber_; }
@@ -61,7 +61,7 @@ public:
     std::chrono::milliseconds reconnect_window() const;
 
 private:
-    void enqueue(page& p);
+    void enqueue(page& open_page);
 
     async::executor executor_;
     db::pool& db_;

@@ -78,8 +78,8 @@ struct page_audience
     }
 };
 
-async::task<http::response> authorize_and_render(gateway& app, http::request& request, const page_handler& u,
-    const request_session& session, const page_audience& of)
+async::task<http::response> authorize_and_render(gateway& app, http::request& request,
+    const page_handler& handler, const request_session& session, const page_audience& of)
 {
     if (!of.admits(session.who))
         co_return co_await enrich_error_page(
@@ -93,7 +93,7 @@ async::task<http::response> authorize_and_render(gateway& app, http::request& re
         co_return redirect_to_reauth(app, request, session.who, reauth_required(what));
     http::response out;
     try {
-        out = co_await run_with_session(app, request, u, session);
+        out = co_await run_with_session(app, request, handler, session);
     }
     catch (const reauth_required& required) {
         out = redirect_to_reauth(app, request, session.who, required);
@@ -116,7 +116,8 @@ async::task<std::optional<visitor>> load_signed_in_visitor(gateway& app, const h
 
 // The page sets its own Cache-Control, except for signed-in people. If the session can't be looked up, no
 // page is shown: the anonymous page would tell a buyer to sign in first.
-async::task<http::response> serve_public_page(gateway& app, http::request& request, const page_handler& u)
+async::task<http::response> serve_public_page(
+    gateway& app, http::request& request, const page_handler& handler)
 {
     auto who = co_await load_signed_in_visitor(app, request);
     if (who) {
@@ -129,26 +130,26 @@ async::task<http::response> serve_public_page(gateway& app, http::request& reque
         visitor anonymous;
         anonymous.language = reader_of(request).language;
         anonymous.time_zone = browser_time_zone(request);
-        const user_limits::work open_page = [&] { return u(app, request, anonymous); };
+        const user_limits::work open_page = [&] { return handler(app, request, anonymous); };
         co_return co_await app.user_limits.run_for_anonymous(
-            u.daemon(), caller_network(request), request, open_page);
+            handler.daemon(), caller_network(request), request, open_page);
     }
     add_caller_to_log(request, who->name());
-    const user_limits::work page = [&] { return u(app, request, *who); };
-    auto out =
-        co_await app.user_limits.run_for_user(u.limit_key(base::to_string(who->user_id)), request, page);
+    const user_limits::work page = [&] { return handler(app, request, *who); };
+    auto out = co_await app.user_limits.run_for_user(
+        handler.limit_key(base::to_string(who->user_id)), request, page);
     out.headers.remove("Cache-Control");
     co_return out;
 }
 
 async::task<http::response> serve_page(
-    gateway& app, http::request& request, const page_handler& u, const page_audience& of)
+    gateway& app, http::request& request, const page_handler& handler, const page_audience& of)
 {
     auto seen_by = reader_of(request);
     std::optional<request_session> session;
     try {
         if (of.allows_anonymous)
-            co_return co_await serve_public_page(app, request, u);
+            co_return co_await serve_public_page(app, request, handler);
         session = co_await authenticate_session(app, session_token_of(request));
         if (!session)
             co_return redirect_to_login(request);
@@ -156,9 +157,11 @@ async::task<http::response> serve_page(
         session->who.path = request.path;
         seen_by = reader_of(session->who);
         add_caller_to_log(request, audit_user_name(session->who.user_id));
-        const user_limits::work page = [&] { return authorize_and_render(app, request, u, *session, of); };
+        const user_limits::work page = [&] {
+            return authorize_and_render(app, request, handler, *session, of);
+        };
         co_return co_await app.user_limits.run_for_user(
-            u.limit_key(base::to_string(session->who.user_id)), request, page);
+            handler.limit_key(base::to_string(session->who.user_id)), request, page);
     }
     catch (const request_error& error) {
         const auto why = make_error_view(error, app.pages, seen_by);
@@ -176,7 +179,7 @@ async::task<http::response> serve_page(
 }
 
 async::task<std::optional<body_sender>> find_page_sender(
-    gateway& app, http::request& request, const page_handler& u, const page_audience& of)
+    gateway& app, http::request& request, const page_handler& handler, const page_audience& of)
 {
     auto session = co_await authenticate_session(app, session_token_of(request));
     if (!session)
@@ -192,7 +195,7 @@ async::task<std::optional<body_sender>> find_page_sender(
             out.refusal = redirect_to_reauth(
                 app, request, who, reauth_required(what, std::string(default_redirect_path)));
         else
-            out = co_await check_upload(app, request, who, u);
+            out = co_await check_upload(app, request, who, handler);
     }
     catch (const request_error& error) {
         out.refusal = render_error_page(app, request, who, error);
@@ -203,38 +206,39 @@ async::task<std::optional<body_sender>> find_page_sender(
     co_return out;
 }
 
-guarded_handler make_page_handler(gateway& app, page_audience of, page_handler u)
+guarded_handler make_page_handler(gateway& app, page_audience of, page_handler handler)
 {
-    const auto serve = [&app, u, of](http::request& request) -> async::task<http::response> {
-        auto out = co_await serve_page(app, request, u, of);
+    const auto serve = [&app, handler, of](http::request& request) -> async::task<http::response> {
+        auto out = co_await serve_page(app, request, handler, of);
         if (!of.allows_anonymous || !out.headers.has("Cache-Control"))
             out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
-    return {serve, [&app, u, of](http::request& request) { return find_page_sender(app, request, u, of); }};
+    return {serve,
+        [&app, handler, of](http::request& request) { return find_page_sender(app, request, handler, of); }};
 }
 
 } // namespace
 
 guarded_handler with_role_auth(
-    gateway& app, std::vector<std::string_view> roles, page_handler u, right needed)
+    gateway& app, std::vector<std::string_view> roles, page_handler handler, right needed)
 {
-    return make_page_handler(app, {std::move(roles), false, false, needed}, u);
+    return make_page_handler(app, {std::move(roles), false, false, needed}, handler);
 }
 
-guarded_handler with_session_auth(gateway& app, page_handler u)
+guarded_handler with_session_auth(gateway& app, page_handler handler)
 {
-    return make_page_handler(app, {}, u);
+    return make_page_handler(app, {}, handler);
 }
 
-guarded_handler with_optional_auth(gateway& app, page_handler u)
+guarded_handler with_optional_auth(gateway& app, page_handler handler)
 {
-    return make_page_handler(app, {{}, false, true}, u);
+    return make_page_handler(app, {{}, false, true}, handler);
 }
 
-guarded_handler with_first_factor_auth(gateway& app, page_handler u)
+guarded_handler with_first_factor_auth(gateway& app, page_handler handler)
 {
-    return make_page_handler(app, {{}, true}, u);
+    return make_page_handler(app, {{}, true}, handler);
 }
 
 async::task<std::optional<visitor>> find_visitor(gateway& app, http::request& request)

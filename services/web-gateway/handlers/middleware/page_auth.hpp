@@ -23,20 +23,20 @@ using page_handler = route_handler<gateway&, http::request&, const visitor&>;
 // without `next`). A form without the session's csrf field gets a 403 page. While the database is down, the response
 // is a 503 page. Pages are never cached. A request extends the session and the browser's cookie, at most once an hour.
 // The visitor lives only as long as the handler runs: a stream must copy it.
-guarded_handler with_session_auth(gateway& app, page_handler u);
+guarded_handler with_session_auth(gateway& app, page_handler handler);
 
 // The same for people who have one of `roles`, or hold `needed` in a team; 403 page for others. A person who lacks the
 // required second factor (domain/sign_in/auth_challenge) is redirected to give it, and back.
 guarded_handler with_role_auth(
-    gateway& app, std::vector<std::string_view> roles, page_handler u, right needed = right::owner);
+    gateway& app, std::vector<std::string_view> roles, page_handler handler, right needed = right::owner);
 
 // Also admits anonymous people, as a visitor without an id. A signed-in person who sends a form without the
 // session's csrf field counts as anonymous.
-guarded_handler with_optional_auth(gateway& app, page_handler u);
+guarded_handler with_optional_auth(gateway& app, page_handler handler);
 
 // Also admits a person who has not given the second factor yet: for the page that asks for it, and for
 // sign-out.
-guarded_handler with_first_factor_auth(gateway& app, page_handler u);
+guarded_handler with_first_factor_auth(gateway& app, page_handler handler);
 
 // The signed-in visitor of a request, for pages open to anybody. Returns nothing without a session, while the
 // database is down, and before a required second factor was given. Unlike with_session_auth, it does not extend the

@@ -47,14 +47,16 @@ bool is_permission_in_use(right one)
         return has_shop_page();
     if (one != right::homework && one != right::sales)
         return true; // web-gateway's own pages need it
-    return std::ranges::any_of(slices::enabled_slices(),
-        [&](const slices::slice& s) { return std::ranges::count(s.routes, one, &slices::route::needs) > 0; });
+    return std::ranges::any_of(slices::enabled_slices(), [&](const slices::slice& slice) {
+        return std::ranges::count(slice.routes, one, &slices::route::needs) > 0;
+    });
 }
 
-nlohmann::json permission_json(const page_translator& tr, const permission_label& r)
+nlohmann::json permission_json(const page_translator& tr, const permission_label& permission)
 {
-    const auto help = r.help_without_shop.empty() || has_shop_page() ? r.help : r.help_without_shop;
-    return {{"right", slices::to_string(r.name)}, {"right_title", tr.text(r.title)},
+    const auto help = permission.help_without_shop.empty() || has_shop_page() ? permission.help
+                                                                              : permission.help_without_shop;
+    return {{"right", slices::to_string(permission.name)}, {"right_title", tr.text(permission.title)},
         {"right_help", tr.text(help)}};
 }
 
@@ -81,14 +83,14 @@ nlohmann::json permission_descriptions(const page_translator& tr, const std::set
 nlohmann::json permission_checkboxes(
     const page_translator& tr, const std::set<right>& selected, bool has_seller)
 {
-    const auto is_extra = [](right r) { return r > right::sales; };
+    const auto is_extra = [](right permission) { return permission > right::sales; };
     nlohmann::json out{{"has_extras", std::ranges::any_of(selected, is_extra)}};
-    for (const auto& r : permission_labels) {
-        if (!is_permission_in_use(r.name) || (is_seller_permission(r.name) && !has_seller))
+    for (const auto& permission : permission_labels) {
+        if (!is_permission_in_use(permission.name) || (is_seller_permission(permission.name) && !has_seller))
             continue;
-        auto one = permission_json(tr, r);
-        one["is_ticked"] = selected.contains(r.name);
-        out[is_extra(r.name) ? "extra_rights" : "main_rights"].push_back(std::move(one));
+        auto one = permission_json(tr, permission);
+        one["is_ticked"] = selected.contains(permission.name);
+        out[is_extra(permission.name) ? "extra_rights" : "main_rights"].push_back(std::move(one));
     }
     return out;
 }

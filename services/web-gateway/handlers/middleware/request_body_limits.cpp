@@ -83,15 +83,15 @@ http::body_check body_check_for_senders(gateway& app, sender_lookup find)
 }
 
 async::task<body_sender> check_upload(
-    gateway& app, http::request& request, const visitor& who, const page_handler& u)
+    gateway& app, http::request& request, const visitor& who, const page_handler& handler)
 {
     body_sender out{base::to_string(who.user_id)};
-    if (!u.upload_check())
+    if (!handler.upload_check())
         co_return out;
     http::request as_read; // the check takes nothing from the user's quota of writes
     as_read.method = "GET";
-    const user_limits::work ask = [&] { return u.upload_check()(app, request, who); };
-    auto response = co_await app.user_limits.run_for_user(u.limit_key(out.name), as_read, ask);
+    const user_limits::work ask = [&] { return handler.upload_check()(app, request, who); };
+    auto response = co_await app.user_limits.run_for_user(handler.limit_key(out.name), as_read, ask);
     if (response.status != 204)
         out.refusal = std::move(response);
     co_return out;

@@ -10,37 +10,38 @@
 namespace coursegate::web_gateway {
 namespace {
 
-bool matches_token_source(token_source how, const active_session& s)
+bool matches_token_source(token_source how, const active_session& session)
 {
-    return (s.signed_in_by == "mini_app") == (how == token_source::header);
+    return (session.signed_in_by == "mini_app") == (how == token_source::header);
 }
 
 } // namespace
 
-visitor visitor_of(authenticated_user p)
+visitor visitor_of(authenticated_user account)
 {
     visitor out;
-    out.user_id = p.user_id;
-    out.email = std::move(p.email);
-    out.first_name = std::move(p.first_name);
-    out.last_name = std::move(p.last_name);
-    out.language = std::move(p.locale);
-    out.time_zone = std::move(p.time_zone);
-    out.roles = std::move(p.roles);
+    out.user_id = account.user_id;
+    out.email = std::move(account.email);
+    out.first_name = std::move(account.first_name);
+    out.last_name = std::move(account.last_name);
+    out.language = std::move(account.locale);
+    out.time_zone = std::move(account.time_zone);
+    out.roles = std::move(account.roles);
     out.roles.emplace(role::student);
-    out.authors_of = std::move(p.authors_of);
-    out.teams = std::move(p.teams);
+    out.authors_of = std::move(account.authors_of);
+    out.teams = std::move(account.teams);
     return out;
 }
 
-request_session to_request_session(const gateway& app, active_session s, const std::string& token)
+request_session to_request_session(const gateway& app, active_session session, const std::string& token)
 {
     request_session out;
     out.token = token;
-    out.needs_touch = should_touch_session(s.last_seen_at, s.now);
-    const auth_state shown{s.signed_in_by, s.created_at, s.second_factor_verified_at, s.has_factor, s.now};
-    const auto session_id = s.session_id;
-    out.who = visitor_of(std::move(s));
+    out.needs_touch = should_touch_session(session.last_seen_at, session.now);
+    const auth_state shown{session.signed_in_by, session.created_at, session.second_factor_verified_at,
+        session.has_factor, session.now};
+    const auto session_id = session.session_id;
+    out.who = visitor_of(std::move(session));
     out.who.session_id = session_id;
     out.who.auth = shown;
     // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the
@@ -68,7 +69,7 @@ bool is_safe_method(const http::request& request)
 // After a crash between touch_session and the response, the cookie expires up to an hour before its session. The
 // first page after that hour renews both.
 async::task<http::response> run_with_session(
-    gateway& app, http::request& request, const page_handler& u, const request_session& session)
+    gateway& app, http::request& request, const page_handler& handler, const request_session& session)
 {
     const bool renews = session.needs_touch && is_safe_method(request);
     if (renews) {
@@ -78,7 +79,7 @@ async::task<http::response> run_with_session(
             set_time_zone_if_missing(tx, session.who.session_id, zone);
         });
     }
-    auto out = co_await u(app, request, session.who);
+    auto out = co_await handler(app, request, session.who);
     if (renews)
         out.headers.add("Set-Cookie", format_set_cookie(session_cookie, session.token, session_ttl));
     co_return out;

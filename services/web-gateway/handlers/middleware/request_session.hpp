@@ -27,13 +27,13 @@ enum class token_source
 async::task<std::optional<request_session>> authenticate_session(
     gateway& app, std::optional<std::string> token, token_source how = token_source::cookie);
 
-visitor visitor_of(authenticated_user p);
-request_session to_request_session(const gateway& app, active_session s, const std::string& token);
+visitor visitor_of(authenticated_user account);
+request_session to_request_session(const gateway& app, active_session session, const std::string& token);
 
 bool is_safe_method(const http::request& request); // GET, HEAD
 
-// Runs `u` and returns its response. Extends the session and the browser's cookie.
+// Runs `handler` and returns its response. Extends the session and the browser's cookie.
 async::task<http::response> run_with_session(
-    gateway& app, http::request& request, const page_handler& u, const request_session& session);
+    gateway& app, http::request& request, const page_handler& handler, const request_session& session);
 
 } // namespace coursegate::web_gateway

@@ -42,8 +42,8 @@ public:
     // `by`: the daemon that serves the route; empty for web-gateway. `waits`: as slices::route::waits.
     template <class F>
         requires std::is_constructible_v<function, F>
-    route_handler(F f, std::string by = {}, bool waits = false)
-        : handler_(std::move(f)), daemon_(std::move(by)), is_long_poll_(waits)
+    route_handler(F callable, std::string by = {}, bool waits = false)
+        : handler_(std::move(callable)), daemon_(std::move(by)), is_long_poll_(waits)
     {}
 
     async::task<http::response> operator()(Args... args) const

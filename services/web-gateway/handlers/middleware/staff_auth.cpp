@@ -11,14 +11,14 @@
 
 namespace coursegate::web_gateway {
 
-guarded_handler with_staff_auth(gateway& app, page_handler u)
+guarded_handler with_staff_auth(gateway& app, page_handler handler)
 {
-    return with_staff_auth(app, right::owner, u);
+    return with_staff_auth(app, right::owner, handler);
 }
 
-guarded_handler with_staff_auth(gateway& app, right needed, page_handler u)
+guarded_handler with_staff_auth(gateway& app, right needed, page_handler handler)
 {
-    return with_role_auth(app, {role::author, role::support, role::ops, role::admin}, u, needed);
+    return with_role_auth(app, {role::author, role::support, role::ops, role::admin}, handler, needed);
 }
 
 staff_member staff_member_of(const visitor& who)
@@ -32,14 +32,16 @@ student_snapshot load_scoped_student_view(
     db::transaction& tx, const staff_rights& permissions, const base::uuid& user_id)
 {
     auto out = read_student_snapshot(tx, user_id);
-    std::erase_if(out.courses, [&](const student_course& c) { return !permissions.can_view(c.course.id); });
+    std::erase_if(out.courses, [&](const student_course& enrolled_course) {
+        return !permissions.can_view(enrolled_course.course.id);
+    });
     return out;
 }
 
 std::vector<course> list_visible_courses(db::transaction& tx, const staff_rights& permissions)
 {
     auto out = list_courses(tx);
-    std::erase_if(out, [&](const course& c) { return !permissions.can_view(c.id); });
+    std::erase_if(out, [&](const course& course) { return !permissions.can_view(course.id); });
     return out;
 }
 

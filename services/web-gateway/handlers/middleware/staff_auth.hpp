@@ -17,9 +17,9 @@
 namespace coursegate::web_gateway {
 
 // As with_session_auth, for people with any right of staff; 403 page for everybody else.
-guarded_handler with_staff_auth(gateway& app, page_handler u);
+guarded_handler with_staff_auth(gateway& app, page_handler handler);
 // The same for a page that members of a team may use where they hold the permission `needed`.
-guarded_handler with_staff_auth(gateway& app, right needed, page_handler u);
+guarded_handler with_staff_auth(gateway& app, right needed, page_handler handler);
 
 staff_member staff_member_of(const visitor& who);
 

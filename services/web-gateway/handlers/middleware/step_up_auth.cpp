@@ -82,10 +82,10 @@ bool needs_fresh_sign_in(const visitor& who)
 
 void require_fresh_second_factor(const visitor& who)
 {
-    const auto& p = who.auth;
-    if (!p.has_factor)
+    const auto& auth = who.auth;
+    if (!auth.has_factor)
         throw reauth_required(auth_challenge::second_factor_setup);
-    if (!p.second_factor_verified_at || p.now - *p.second_factor_verified_at >= fresh_sign_in_window)
+    if (!auth.second_factor_verified_at || auth.now - *auth.second_factor_verified_at >= fresh_sign_in_window)
         throw reauth_required(auth_challenge::second_factor_code);
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 // Serves a program with a person's key, or a daemon that acts for a person. Throws `request_error`.
 async::task<http::response> serve_with_api_key(
-    gateway& app, http::request& request, const page_handler& u, std::optional<rate_limit_status>& left)
+    gateway& app, http::request& request, const page_handler& handler, std::optional<rate_limit_status>& left)
 {
     auto key = co_await find_key_caller(app, request);
     if (!key) {
@@ -37,16 +37,16 @@ async::task<http::response> serve_with_api_key(
         who.api_key_id = key->owner.key_id;
     else
         who.through = std::move(key->daemon);
-    const user_limits::work respond = [&] { return u(app, request, who); };
+    const user_limits::work respond = [&] { return handler(app, request, who); };
     co_return co_await app.user_limits.run_for_user(base::to_string(who.user_id), request, respond);
 }
 
 // As above, but a read may also use the session.
 async::task<http::response> serve_with_key_or_session(
-    gateway& app, http::request& request, const page_handler& u, std::optional<rate_limit_status>& left)
+    gateway& app, http::request& request, const page_handler& handler, std::optional<rate_limit_status>& left)
 {
     if (bearer_token(request))
-        co_return co_await serve_with_api_key(app, request, u, left);
+        co_return co_await serve_with_api_key(app, request, handler, left);
     if (!is_safe_method(request))
         throw request_error(error_kind::unauthorized, slug::unauthorized,
             "Write requests require an API key with the scope \"me\". A session cookie is not enough.");
@@ -57,15 +57,15 @@ async::task<http::response> serve_with_key_or_session(
     if (challenge_for_page(session->who.auth) != auth_challenge::none)
         throw request_error(error_kind::forbidden, slug::forbidden, "Two-factor authentication is required.");
     add_caller_to_log(request, audit_user_name(session->who.user_id));
-    const user_limits::work respond = [&] { return run_with_session(app, request, u, *session); };
+    const user_limits::work respond = [&] { return run_with_session(app, request, handler, *session); };
     co_return co_await app.user_limits.run_for_user(base::to_string(session->who.user_id), request, respond);
 }
 
 async::task<http::response> serve_user_api_request(
-    gateway& app, http::request& request, const page_handler& u)
+    gateway& app, http::request& request, const page_handler& handler)
 {
     const api_work work = [&](std::optional<rate_limit_status>& left) {
-        return serve_with_key_or_session(app, request, u, left);
+        return serve_with_key_or_session(app, request, handler, left);
     };
     auto out = co_await run_api_call(request, work);
     if (out.status == 401 && is_safe_method(request) && !bearer_token(request))
@@ -75,9 +75,9 @@ async::task<http::response> serve_user_api_request(
 
 } // namespace
 
-guarded_handler with_user_api_auth(gateway& app, page_handler u)
+guarded_handler with_user_api_auth(gateway& app, page_handler handler)
 {
-    return {[&app, u](http::request& request) { return serve_user_api_request(app, request, u); },
+    return {[&app, handler](http::request& request) { return serve_user_api_request(app, request, handler); },
         api_sender_lookup(app, {api_scope::me, access_level::any_user})};
 }
 

@@ -29,9 +29,9 @@ fair_queue::limits queue_limits(
     return out;
 }
 
-bool is_event_stream(const http::response& r)
+bool is_event_stream(const http::response& response)
 {
-    return r.headers.get("Content-Type").value_or("").starts_with("text/event-stream");
+    return response.headers.get("Content-Type").value_or("").starts_with("text/event-stream");
 }
 
 } // namespace
@@ -105,13 +105,13 @@ user_limits::user_limits()
 {}
 
 async::task<http::response> user_limits::run_for_user(
-    std::string person, const http::request& request, work w, bool waits)
+    std::string person, const http::request& request, work operation, bool waits)
 {
     auto& queue = waits ? long_polls_ : requests_;
     const auto slot = co_await queue.acquire(person);
     const auto account = person.substr(0, person.find(' ')); // without the daemon
     co_await writes.enforce(account, request);
-    auto response = waits ? w() : run_within_time_budget(person, w);
+    auto response = waits ? operation() : run_within_time_budget(person, operation);
     auto out = co_await std::move(response);
     if (!out.stream)
         co_return out;
@@ -156,7 +156,7 @@ async::task<http::response> user_limits::run_for_anonymous(
     co_return co_await with_download_slot(network, std::move(out));
 }
 
-async::task<http::response> user_limits::run_within_time_budget(std::string caller, work w)
+async::task<http::response> user_limits::run_within_time_budget(std::string caller, work operation)
 {
     // A request that ends with an exception has taken its time too.
     struct charge_guard
@@ -169,7 +169,7 @@ async::task<http::response> user_limits::run_within_time_budget(std::string call
     if (const auto wait = request_time_.wait_of(caller, clock::now()); wait.count() > 0)
         co_await async::sleep_for(wait);
     const charge_guard guard{request_time_, caller};
-    co_return co_await w();
+    co_return co_await operation();
 }
 
 // The permit is released when the response is destroyed, also if its stream never runs.

@@ -32,12 +32,12 @@ public:
 
     user_limits();
 
-    // Runs `w` once fewer than two other requests of this person are in progress, and returns its response. A person
+    // Runs `operation` once fewer than two other requests of this person are in progress, and returns its response. A person
     // has at most ten live streams per path: the eleventh ends the oldest. A person has two file downloads; a third
     // waits briefly before its first byte, and keeps its request's permit meanwhile. So a person's slow readers hold
     // four connections to a daemon at most. Long polls (`waits`) have eight permits of their own. Throws busy.
     async::task<http::response> run_for_user(
-        std::string person, const http::request& request, work w, bool waits = false);
+        std::string person, const http::request& request, work operation, bool waits = false);
 
     // Only takes one of the person's two permits, for a request that is no change of theirs and has no stream.
     async::task<http::response> run_in_share_of(std::string person, work respond);
@@ -113,7 +113,7 @@ private:
     async::task<http::response> with_download_slot(std::string caller, http::response file);
 
     // Two expensive requests at a time would fill two processors. So on average a caller has only one in progress.
-    async::task<http::response> run_within_time_budget(std::string caller, work w);
+    async::task<http::response> run_within_time_budget(std::string caller, work operation);
 
     time_budget request_time_{std::chrono::milliseconds(500), std::chrono::milliseconds(500)};
     fair_queue requests_;

@@ -28,14 +28,14 @@ namespace {
 
 constexpr int max_events = 20;
 
-trail_student to_trail_student(const user& u)
+trail_student to_trail_student(const user& account)
 {
     trail_student out;
-    out.user_id = u.id;
-    out.email = u.email;
-    out.stepik_user_id = u.stepik_user_id;
-    out.has_code = u.has_code;
-    out.locale = u.locale;
+    out.user_id = account.id;
+    out.email = account.email;
+    out.stepik_user_id = account.stepik_user_id;
+    out.has_code = account.has_code;
+    out.locale = account.locale;
     return out;
 }
 
@@ -60,8 +60,8 @@ course resolve_lesson_course(
 // Finds the lesson and its predecessor in the course, skipping vanished lessons.
 void set_trail_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, access_trail& trail)
 {
-    const auto found =
-        std::find_if(structure.begin(), structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
+    const auto found = std::find_if(
+        structure.begin(), structure.end(), [&](const lesson& lesson) { return lesson.id == lesson_id; });
     if (found == structure.end())
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "The course has no lesson " + std::to_string(lesson_id) + ".", "lesson");
@@ -78,11 +78,11 @@ trail_health translate_health(
 {
     trail_health out;
     out.ok = ok;
-    for (const auto& p : problems) {
-        auto& sentence = out.problems.emplace_back(translate(localizer, p));
+    for (const auto& problem : problems) {
+        auto& sentence = out.problems.emplace_back(translate(localizer, problem));
         // The provider's own words are in English, and `coursegate-ctl` has no other way to show them.
-        if (const auto raw = p.values.find("response");
-            raw != p.values.end() && !raw->second.empty() && localizer.language() == "en")
+        if (const auto raw = problem.values.find("response");
+            raw != problem.values.end() && !raw->second.empty() && localizer.language() == "en")
             sentence += " (" + raw->second + ")";
     }
     return out;
@@ -96,7 +96,7 @@ void load_access_facts(db::transaction& tx, const texts::localizer& to_staff, ac
     set_trail_lesson(media.structure, trail.lesson.id, trail);
     trail.rule = rule_for(trail.lesson, load_access_rules(tx, trail.course.id));
     std::copy_if(media.existing.begin(), media.existing.end(), std::back_inserter(trail.media),
-        [&](const media_part& m) { return m.lesson_id == trail.lesson.id; });
+        [&](const media_part& video) { return video.lesson_id == trail.lesson.id; });
     if (trail.student.user_id && !stepik_id_applies_to_course(tx, *trail.student.user_id, trail.course.id))
         trail.student.stepik_user_id.reset(); // an unverified Stepik ID that does not apply in this course
     if (trail.student.stepik_user_id) {
@@ -166,10 +166,10 @@ nlohmann::json trail_json(const access_trail& trail)
     return out;
 }
 
-nlohmann::json operator_advice_json(const access_trail& trail, stage s)
+nlohmann::json operator_advice_json(const access_trail& trail, stage current_stage)
 {
     nlohmann::json out;
-    out["queues"] = queues_for_stage(s);
+    out["queues"] = queues_for_stage(current_stage);
     out["events"] = nlohmann::json::array();
     for (const auto& e : trail.events) {
         out["events"].push_back({{"event_id", base::to_string(e.event_id)}, {"type", e.type},
@@ -183,13 +183,13 @@ nlohmann::json operator_advice_json(const access_trail& trail, stage s)
 nlohmann::json explanation_json(const access_trail& trail, const texts::localizer& tr,
     const reader& student_reads, const std::string& link_stepik)
 {
-    const auto s = stage_of(trail);
+    const auto current_stage = stage_of(trail);
     nlohmann::json out;
     nlohmann::json student;
     const auto day = [&](base::time_point at) {
         return format_iso_date(at, student_reads);
     }; // as on the student's pages
-    const auto explanation = explain_access(tr, trail, s, day, link_stepik);
+    const auto explanation = explain_access(tr, trail, current_stage, day, link_stepik);
     student["sentence"] = explanation.sentence;
     student["action"] = explanation.action;
     student["link"] = json_of(explanation.link);
@@ -208,15 +208,15 @@ nlohmann::json explanation_json(const access_trail& trail, const texts::localize
     auto lesson = json_of(trail.lesson);
     lesson["module_title"] = trail.lesson.module_title;
 
-    out["sentence"] = explain_access_to_staff(tr, trail, s);
-    out["open"] = s == stage::open;
-    out["stage"] = to_string(s);
+    out["sentence"] = explain_access_to_staff(tr, trail, current_stage);
+    out["open"] = current_stage == stage::open;
+    out["stage"] = to_string(current_stage);
     out["user"] = std::move(who);
     out["course"] = std::move(course);
     out["lesson"] = std::move(lesson);
     out["trail"] = trail_json(trail);
     out["student"] = std::move(student);
-    out["ops"] = operator_advice_json(trail, s);
+    out["ops"] = operator_advice_json(trail, current_stage);
     return out;
 }
 
@@ -238,7 +238,7 @@ async::task<http::response> explain_access_route(gateway& app, api_call& call)
             error_kind::invalid, slug::missing_field, "Specify user (ID or email) or stepik_user.", "user");
 
     reader student_reads;
-    const auto t = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto trail = co_await app.db.snapshot([&](db::transaction& tx) {
         access_trail out;
         out.now = base::now();
         out.lesson.id = lesson_id;
@@ -258,9 +258,10 @@ async::task<http::response> explain_access_route(gateway& app, api_call& call)
             student_reads.time_zone = profile->time_zone;
         return out;
     });
-    const auto language = response_language(call.request, requested_language, t.student.locale);
+    const auto language = response_language(call.request, requested_language, trail.student.locale);
     const texts::localizer tr(app.pages.translations(), {language, student_reads.time_zone});
-    co_return http::response::json(200, explanation_json(t, tr, student_reads, app.urls.link_stepik_url()));
+    co_return http::response::json(
+        200, explanation_json(trail, tr, student_reads, app.urls.link_stepik_url()));
 }
 
 } // namespace coursegate::web_gateway

@@ -44,23 +44,23 @@ struct analytics_builder : page_translator
 {
     using page_translator::page_translator;
 
-    std::string format_time_or_empty(const std::optional<base::time_point>& t) const
+    std::string format_time_or_empty(const std::optional<base::time_point>& time) const
     {
-        return t ? page_translator::format_time(*t) : std::string();
+        return time ? page_translator::format_time(*time) : std::string();
     }
 
-    nlohmann::json page_json(const course& c, const course_stats& n) const
+    nlohmann::json page_json(const course& course, const course_stats& stats) const
     {
-        const auto id = std::to_string(c.id);
+        const auto id = std::to_string(course.id);
         nlohmann::json out;
-        out["course_id"] = c.id;
-        out["course_title"] = c.name();
-        out["student_count"] = number(n.students);
-        out["enrolled"] = number(n.enrolled);
-        out["active"] = number(n.active);
+        out["course_id"] = course.id;
+        out["course_title"] = course.name();
+        out["student_count"] = number(stats.students);
+        out["enrolled"] = number(stats.enrolled);
+        out["active"] = number(stats.active);
         out["lessons"] = nlohmann::json::array();
         int untouched = 0;
-        for (const auto& l : n.lessons)
+        for (const auto& l : stats.lessons)
             if (l.passed + l.opened + l.watched > 0)
                 out["lessons"].push_back(lesson_json(id, l));
             else
@@ -68,9 +68,9 @@ struct analytics_builder : page_translator
         if (untouched > 0)
             out["untouched"] = plural(say("{n} more lesson that no one has reached yet"),
                 say("{n} more lessons that no one has reached yet"), untouched);
-        out["no_lessons"] = n.lessons.empty();
+        out["no_lessons"] = stats.lessons.empty();
         out["any_lessons"] = !out["lessons"].empty();
-        add_video_stats(out, n);
+        add_video_stats(out, stats);
         return out;
     }
 
@@ -92,50 +92,50 @@ struct analytics_builder : page_translator
         return site::chart_json(chart);
     }
 
-    std::string unwatched_text(const lesson_stats& l) const
+    std::string unwatched_text(const lesson_stats& stats) const
     {
         return plural(
-            say("unlocked for {n} person, no views"), say("unlocked for {n} people, no views"), l.opened);
+            say("unlocked for {n} person, no views"), say("unlocked for {n} people, no views"), stats.opened);
     }
 
 private:
     static constexpr int max_titles_listed = 3;
 
-    nlohmann::json lesson_json(const std::string& course, const lesson_stats& l) const
+    nlohmann::json lesson_json(const std::string& course, const lesson_stats& stats) const
     {
         nlohmann::json out;
-        out["lesson_id"] = l.lesson_id;
-        out["lesson_title"] = l.name();
-        out["module_title"] = l.module_title;
-        out["passable"] = l.passable;
-        out["passed"] = number(l.passed);
-        out["opened"] = number(l.opened);
-        out["watched"] = number(l.watched);
-        out["finished"] = number(l.finished);
-        out["has_video"] = l.has_video;
-        out["is_stuck"] = l.is_unwatched();
-        out["stuck_text"] = l.is_unwatched() ? unwatched_text(l) : std::string();
+        out["lesson_id"] = stats.lesson_id;
+        out["lesson_title"] = stats.name();
+        out["module_title"] = stats.module_title;
+        out["passable"] = stats.passable;
+        out["passed"] = number(stats.passed);
+        out["opened"] = number(stats.opened);
+        out["watched"] = number(stats.watched);
+        out["finished"] = number(stats.finished);
+        out["has_video"] = stats.has_video;
+        out["is_stuck"] = stats.is_unwatched();
+        out["stuck_text"] = stats.is_unwatched() ? unwatched_text(stats) : std::string();
         out["passed_path"] = std::string(analytics_path) + "/students?course=" + course +
-                             "&show=passed&lesson=" + std::to_string(l.lesson_id);
-        out["opened_path"] =
-            "/admin/grants?course=" + course + "&lesson=" + std::to_string(l.lesson_id) + "&state=confirmed";
+                             "&show=passed&lesson=" + std::to_string(stats.lesson_id);
+        out["opened_path"] = "/admin/grants?course=" + course + "&lesson=" + std::to_string(stats.lesson_id) +
+                             "&state=confirmed";
         return out;
     }
 
     // Opened, begun, watched to the end: of all lessons together.
-    void add_video_stats(nlohmann::json& out, const course_stats& n) const
+    void add_video_stats(nlohmann::json& out, const course_stats& stats) const
     {
         int begun = 0;
         int finished = 0;
         std::string unwatched;
         int unwatched_lessons = 0;
-        for (const auto& l : n.lessons) {
-            begun += l.watched;
-            finished += l.finished;
-            if (l.is_unwatched() && ++unwatched_lessons <= max_titles_listed)
-                unwatched += (unwatched.empty() ? "" : ", ") + l.name();
+        for (const auto& lesson : stats.lessons) {
+            begun += lesson.watched;
+            finished += lesson.finished;
+            if (lesson.is_unwatched() && ++unwatched_lessons <= max_titles_listed)
+                unwatched += (unwatched.empty() ? "" : ", ") + lesson.name();
         }
-        const auto whole = n.opened();
+        const auto whole = stats.opened();
         if (whole == 0)
             return;
         auto& videos = out["videos"];
@@ -210,39 +210,39 @@ segment_params parse_segment_params(const http::request& request, const visitor&
     return out;
 }
 
-std::string segment_query_string(const segment_params& w)
+std::string segment_query_string(const segment_params& params)
 {
-    auto out = "?course=" + std::to_string(w.course_id) + "&show=" + w.show;
-    if (w.lesson_id)
-        out += "&lesson=" + std::to_string(*w.lesson_id);
+    auto out = "?course=" + std::to_string(params.course_id) + "&show=" + params.show;
+    if (params.lesson_id)
+        out += "&lesson=" + std::to_string(*params.lesson_id);
     return out;
 }
 
 std::string segment_heading(
-    const analytics_builder& builder, const segment_params& w, const std::vector<lesson>& lessons)
+    const analytics_builder& builder, const segment_params& params, const std::vector<lesson>& lessons)
 {
-    if (w.segment == student_segment::enrolled)
+    if (params.segment == student_segment::enrolled)
         return builder.text(say("Enrolled"));
-    if (w.segment == student_segment::active)
+    if (params.segment == student_segment::active)
         return builder.text(say("Active in the last 7 days"));
-    const auto found = std::ranges::find(lessons, *w.lesson_id, &lesson::id);
+    const auto found = std::ranges::find(lessons, *params.lesson_id, &lesson::id);
     return builder.text(say("Passed “{lesson}”"),
-        {{"lesson", found == lessons.end() ? std::to_string(*w.lesson_id) : found->name()}});
+        {{"lesson", found == lessons.end() ? std::to_string(*params.lesson_id) : found->name()}});
 }
 
 // Those of the segment who have an account. Empty: no audience matches it.
-std::string segment_audience(const segment_params& w)
+std::string segment_audience(const segment_params& params)
 {
-    if (w.segment == student_segment::passed)
-        return "passed:" + std::to_string(w.lesson_id.value());
-    return w.segment == student_segment::enrolled ? "enrolled"
-           : w.segment == student_segment::active ? "active"
-                                                  : "";
+    if (params.segment == student_segment::passed)
+        return "passed:" + std::to_string(params.lesson_id.value());
+    return params.segment == student_segment::enrolled ? "enrolled"
+           : params.segment == student_segment::active ? "active"
+                                                       : "";
 }
 
-std::string format_optional_time(const std::optional<base::time_point>& t, const reader& who)
+std::string format_optional_time(const std::optional<base::time_point>& time, const reader& who)
 {
-    return t ? format_date_time(*t, who) : std::string();
+    return time ? format_date_time(*time, who) : std::string();
 }
 
 } // namespace
@@ -311,10 +311,10 @@ async::task<http::response> analytics_csv(gateway& app, http::request& request, 
         out += csv.format_row({builder.text(say("Module")), builder.text(say("Lesson")),
             builder.text(say("Passed")), builder.text(say("Have video access")), builder.text(say("Watched")),
             builder.text(say("Notes"))});
-        for (const auto& l : stats.lessons)
-            out += csv.format_row({l.module_title, l.name(), l.passable ? std::to_string(l.passed) : "",
-                std::to_string(l.opened), std::to_string(l.watched),
-                l.is_unwatched() ? builder.unwatched_text(l) : ""});
+        for (const auto& lesson : stats.lessons)
+            out += csv.format_row({lesson.module_title, lesson.name(),
+                lesson.passable ? std::to_string(lesson.passed) : "", std::to_string(lesson.opened),
+                std::to_string(lesson.watched), lesson.is_unwatched() ? builder.unwatched_text(lesson) : ""});
     }
     const auto by = who.as_actor(request);
     co_await audit_csv_export(app, by, course_id, table);
@@ -348,14 +348,14 @@ async::task<http::response> segment_students_page(gateway& app, http::request& r
     data["audience_actions"] = actions;
     data["of_lesson"] = params.segment == student_segment::passed;
     data["rows"] = nlohmann::json::array();
-    for (const auto& s : found) {
-        data["rows"].push_back({{"stepik_user_id", s.stepik_user_id},
-            {"user_id", s.user_id ? base::to_string(*s.user_id) : std::string()},
-            {"student", name_or_email(s.name, s.email)},
-            {"email", s.name.empty() ? std::string() : display_email(s.email)},
-            {"joined", builder.format_time_or_empty(s.date_joined)},
-            {"viewed", builder.format_time_or_empty(s.last_viewed)},
-            {"passed", builder.format_time_or_empty(s.latest_passed_at)},
+    for (const auto& student : found) {
+        data["rows"].push_back({{"stepik_user_id", student.stepik_user_id},
+            {"user_id", student.user_id ? base::to_string(*student.user_id) : std::string()},
+            {"student", name_or_email(student.name, student.email)},
+            {"email", student.name.empty() ? std::string() : display_email(student.email)},
+            {"joined", builder.format_time_or_empty(student.date_joined)},
+            {"viewed", builder.format_time_or_empty(student.last_viewed)},
+            {"passed", builder.format_time_or_empty(student.latest_passed_at)},
             {"of_lesson", params.segment == student_segment::passed}});
     }
     data["none"] = found.empty();
@@ -384,11 +384,13 @@ async::task<http::response> segment_students_csv(gateway& app, http::request& re
                 tx, at->course_id, at->segment, at->lesson_id, at->after, analytics_rows_per_chunk);
         });
         csv_chunk out;
-        for (const auto& s : rows) {
-            std::vector<std::string> cells{std::to_string(s.stepik_user_id), display_email(s.email), s.name,
-                format_optional_time(s.date_joined, seen_by), format_optional_time(s.last_viewed, seen_by)};
+        for (const auto& student : rows) {
+            std::vector<std::string> cells{std::to_string(student.stepik_user_id),
+                display_email(student.email), student.name,
+                format_optional_time(student.date_joined, seen_by),
+                format_optional_time(student.last_viewed, seen_by)};
             if (of_lesson)
-                cells.push_back(format_optional_time(s.latest_passed_at, seen_by));
+                cells.push_back(format_optional_time(student.latest_passed_at, seen_by));
             out.rows += csv.format_row(cells);
         }
         out.is_last = rows.size() < static_cast<std::size_t>(analytics_rows_per_chunk);
@@ -421,10 +423,11 @@ async::task<http::response> analytics_route(gateway& app, api_call& call)
     out["enrolled"] = found.enrolled;
     out["active"] = found.active;
     out["lessons"] = nlohmann::json::array();
-    for (const auto& l : found.lessons) {
-        out["lessons"].push_back({{"lesson_id", l.lesson_id}, {"title", l.title},
-            {"module_title", l.module_title}, {"passable", l.passable}, {"has_video", l.has_video},
-            {"passed", l.passed}, {"opened", l.opened}, {"watched", l.watched}});
+    for (const auto& lesson : found.lessons) {
+        out["lessons"].push_back(
+            {{"lesson_id", lesson.lesson_id}, {"title", lesson.title}, {"module_title", lesson.module_title},
+                {"passable", lesson.passable}, {"has_video", lesson.has_video}, {"passed", lesson.passed},
+                {"opened", lesson.opened}, {"watched", lesson.watched}});
     }
     out["days"] = nlohmann::json::array();
     for (std::size_t i = 0; i < unlocks.size(); ++i) {

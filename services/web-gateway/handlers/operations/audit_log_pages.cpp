@@ -56,9 +56,9 @@ struct audit_log_params
     }
 };
 
-time_range parse_day(const std::string& date, const char* field, const reader& r)
+time_range parse_day(const std::string& date, const char* field, const reader& seen_by)
 {
-    const auto day = parse_day_range(date, r);
+    const auto day = parse_day_range(date, seen_by);
     if (!day)
         throw invalid(field, "Invalid date. Use the format 2026-11-26.");
     return *day;
@@ -88,25 +88,25 @@ audit_log_params parse_audit_log_params(const http::request& request, const visi
 }
 
 // An email says more than an id. The page passes a `name`; the CSV file keeps the identifier.
-std::string actor_label(const audit_row& r, const std::string& name = {})
+std::string actor_label(const audit_row& row, const std::string& name = {})
 {
-    auto out = name_or_email(name, r.who_email.empty() ? r.actor : r.who_email);
-    if (r.on_behalf_of)
-        out += " (" + *r.on_behalf_of + ")";
-    if (r.api_key_id)
+    auto out = name_or_email(name, row.who_email.empty() ? row.actor : row.who_email);
+    if (row.on_behalf_of)
+        out += " (" + *row.on_behalf_of + ")";
+    if (row.api_key_id)
         out += " (API)";
-    if (r.via_daemon)
-        out += *r.via_daemon == "telegram-bot" ? " (Telegram)" : " (" + *r.via_daemon + ")";
+    if (row.via_daemon)
+        out += *row.via_daemon == "telegram-bot" ? " (Telegram)" : " (" + *row.via_daemon + ")";
     return out;
 }
 
-std::string target_with_email(const audit_row& r)
+std::string target_with_email(const audit_row& row)
 {
-    if (r.target_email.empty())
-        return r.target;
-    const auto after_id = r.target.find('/', std::string_view("user/").size());
-    return name_or_email("", r.target_email) +
-           (after_id == std::string::npos ? std::string() : r.target.substr(after_id));
+    if (row.target_email.empty())
+        return row.target;
+    const auto after_id = row.target.find('/', std::string_view("user/").size());
+    return name_or_email("", row.target_email) +
+           (after_id == std::string::npos ? std::string() : row.target.substr(after_id));
 }
 
 std::vector<std::int64_t> audited_course_ids(const std::vector<course>& courses)
@@ -117,23 +117,25 @@ std::vector<std::int64_t> audited_course_ids(const std::vector<course>& courses)
     return out;
 }
 
-std::string audited_course_name(const audit_row& r, const std::vector<course>& courses)
+std::string audited_course_name(const audit_row& row, const std::vector<course>& courses)
 {
-    const auto found = std::ranges::find(courses, r.course_id.value_or(0), &course::id);
+    const auto found = std::ranges::find(courses, row.course_id.value_or(0), &course::id);
     return found == courses.end() ? std::string() : found->name();
 }
 
 // Other daemons name a person or a reason in the values of a row. Only the reader's own contacts are shown.
-void read_stored_values(audit_row& r)
+void read_stored_values(audit_row& row)
 {
-    const auto stored = nlohmann::json::parse(r.after.value_or(r.before.value_or("null")), nullptr, false);
-    if (!r.reason && r.action == "order.refund" && stored.contains("reason") && stored["reason"].is_string())
-        r.reason = stored["reason"].get<std::string>();
+    const auto stored =
+        nlohmann::json::parse(row.after.value_or(row.before.value_or("null")), nullptr, false);
+    if (!row.reason && row.action == "order.refund" && stored.contains("reason") &&
+        stored["reason"].is_string())
+        row.reason = stored["reason"].get<std::string>();
     for (const auto* key : {"user_id", "to"})
-        if (!r.target_id && stored.contains(key) && stored[key].is_string()) {
+        if (!row.target_id && stored.contains(key) && stored[key].is_string()) {
             const auto name = stored[key].get<std::string>(); // "<id>" or "user/<id>"
             if (const auto id = base::parse_uuid(name.substr(name.find('/') + 1)); id.has_value())
-                r.target_id = *id;
+                row.target_id = *id;
         }
 }
 
@@ -146,13 +148,13 @@ std::string pretty_json(const std::optional<std::string>& text)
                                  : parsed.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-nlohmann::json row_json(const audit_row& r)
+nlohmann::json row_json(const audit_row& row)
 {
     const auto value = [](const std::optional<std::string>& text) {
         return text ? nlohmann::json::parse(*text, nullptr, false) : nlohmann::json();
     };
-    auto out = json_of(r);
-    out.update({{"before", value(r.before)}, {"after", value(r.after)}});
+    auto out = json_of(row);
+    out.update({{"before", value(row.before)}, {"after", value(row.after)}});
     return out;
 }
 
@@ -186,24 +188,24 @@ async::task<http::response> audit_log_page(gateway& app, http::request& request,
     data["from_asked"] = params.from.value_or("");
     data["to_asked"] = params.to.value_or("");
     data["rows"] = nlohmann::json::array();
-    for (const auto& r : rows) {
-        data["rows"].push_back({{"when", tr.format_time(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"action", audit_sentence(tr, r, titles)}, {"course_name", audited_course_name(r, courses)},
-            {"exact_actor", actor_label(r)}, {"reason", audit_reason_text(tr, r.reason.value_or(""))},
-            {"action_name", r.action}, {"exact_target", target_with_email(r)},
-            {"address", r.address.value_or("")}, {"request_id", r.request_id},
-            {"before", pretty_json(r.before)}, {"after", pretty_json(r.after)},
-            {"daemon", r.daemon.value_or("")},
-            {"received", r.received_at ? tr.format_time(*r.received_at) : ""}});
-        actors.add_to(data["rows"].back()["actor"], r.who_id,
-            actor_label(r, r.who_id ? actors.name(*r.who_id) : audit_actor_label(tr, r.actor)));
-        if (r.target_id)
-            targets.add_to(data["rows"].back()["target"], r.target_id,
-                name_or_email(targets.name(*r.target_id), r.target_email));
+    for (const auto& row : rows) {
+        data["rows"].push_back({{"when", tr.format_time(row.at)}, {"when_exactly", base::to_iso8601(row.at)},
+            {"action", audit_sentence(tr, row, titles)}, {"course_name", audited_course_name(row, courses)},
+            {"exact_actor", actor_label(row)}, {"reason", audit_reason_text(tr, row.reason.value_or(""))},
+            {"action_name", row.action}, {"exact_target", target_with_email(row)},
+            {"address", row.address.value_or("")}, {"request_id", row.request_id},
+            {"before", pretty_json(row.before)}, {"after", pretty_json(row.after)},
+            {"daemon", row.daemon.value_or("")},
+            {"received", row.received_at ? tr.format_time(*row.received_at) : ""}});
+        actors.add_to(data["rows"].back()["actor"], row.who_id,
+            actor_label(row, row.who_id ? actors.name(*row.who_id) : audit_actor_label(tr, row.actor)));
+        if (row.target_id)
+            targets.add_to(data["rows"].back()["target"], row.target_id,
+                name_or_email(targets.name(*row.target_id), row.target_email));
     }
     data["none"] = rows.empty();
     data["has_reasons"] =
-        std::ranges::any_of(rows, [](const audit_row& r) { return !r.reason.value_or("").empty(); });
+        std::ranges::any_of(rows, [](const audit_row& row) { return !row.reason.value_or("").empty(); });
     data["of_an_author"] = params.filter.visible_courses.has_value();
     const auto query = params.query_string();
     data["filtered"] = !query.empty();
@@ -239,11 +241,11 @@ async::task<http::response> audit_log_csv(gateway& app, http::request& request, 
         });
         const page_translator tr(app.pages, seen_by);
         csv_chunk out;
-        for (const auto& r : rows)
-            out.rows += csv.format_row(
-                {format_date_time(r.at, seen_by), actor_label(r), audit_sentence(tr, r, titles), r.action,
-                    target_with_email(r), r.reason.value_or(""), r.address.value_or(""),
-                    r.before.value_or(""), r.after.value_or(""), r.request_id, r.daemon.value_or("")});
+        for (const auto& row : rows)
+            out.rows += csv.format_row({format_date_time(row.at, seen_by), actor_label(row),
+                audit_sentence(tr, row, titles), row.action, target_with_email(row), row.reason.value_or(""),
+                row.address.value_or(""), row.before.value_or(""), row.after.value_or(""), row.request_id,
+                row.daemon.value_or("")});
         out.is_last = rows.size() < static_cast<std::size_t>(audit_rows_per_chunk);
         if (!rows.empty())
             at->before = rows.back().id;
@@ -281,7 +283,7 @@ async::task<http::response> audit_log_route(gateway& app, api_call& call)
     co_await app.db.transact([&](db::transaction& tx) {
         audit_download(tx, call.by, "audit_log.download", "audit_log", {{"asked", "by the API"}});
     });
-    const auto cursor = [](const audit_row& r) { return std::to_string(r.id); };
+    const auto cursor = [](const audit_row& row) { return std::to_string(row.id); };
     co_return http::response::json(200, list_response("rows", rows, limit, row_json, cursor));
 }
 

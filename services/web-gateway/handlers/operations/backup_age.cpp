@@ -9,12 +9,13 @@ namespace coursegate::web_gateway {
 async::task<void> update_backup_metrics(db::pool& db)
 {
     const auto all = co_await db.read_once(load_backup_status);
-    for (const auto& b : all) {
+    for (const auto& backup : all) {
         metrics::get_gauge("coursegate_backup_age_seconds",
-            "Time since the last successful backup or restore test", {{"what", b.what}})
-            .set(b.age_seconds);
-        metrics::get_gauge("coursegate_backup_failed", "1 if the last attempt failed", {{"what", b.what}})
-            .set(b.has_failed ? 1 : 0);
+            "Time since the last successful backup or restore test", {{"what", backup.what}})
+            .set(backup.age_seconds);
+        metrics::get_gauge(
+            "coursegate_backup_failed", "1 if the last attempt failed", {{"what", backup.what}})
+            .set(backup.has_failed ? 1 : 0);
     }
 }
 

@@ -48,26 +48,26 @@ struct imported_buyer
 // Requests, audit rows and events are one transaction: a crash before COMMIT requests nothing, and after COMMIT
 // boomstream-grant gets the requests. A repeated request finds the buyer imported and changes nothing.
 std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const actor& by,
-    const student_scope& scope, std::int64_t course_id, const buyer_decision& d)
+    const student_scope& scope, std::int64_t course_id, const buyer_decision& decision)
 {
     std::vector<imported_buyer> out;
-    if (d.action == "leave") {
-        if (d.buyer)
+    if (decision.action == "leave") {
+        if (decision.buyer)
             throw invalid("buyer", "Buyers can only be ignored all at once.");
         out.push_back({{}, {}, request_ignore_buyers(tx, by, course_id)});
         return out;
     }
-    const auto found = external_buyers_of(tx, scope, course_id, 0, max_imported, d.buyer);
-    if (d.buyer && (found.empty() || !found.front().user_id))
+    const auto found = external_buyers_of(tx, scope, course_id, 0, max_imported, decision.buyer);
+    if (decision.buyer && (found.empty() || !found.front().user_id))
         throw request_error(error_kind::not_found, slug::user_not_found,
             "Buyer not found, or no student has their email address.", "buyer");
-    if (d.buyer && !found.front().can_import())
+    if (decision.buyer && !found.front().can_import())
         throw invalid("buyer", std::string(say("No lesson in this course uses this subscription.")));
-    const bool keeps = d.action == "keep";
-    for (const auto& b : found)
-        if (b.can_import() && (!keeps || b.are_lessons_known()))
-            out.push_back(
-                {b.id, b.user_id, request_buyer_import(tx, by, course_id, b.id, *b.user_id, keeps)});
+    const bool keeps = decision.action == "keep";
+    for (const auto& buyer : found)
+        if (buyer.can_import() && (!keeps || buyer.are_lessons_known()))
+            out.push_back({buyer.id, buyer.user_id,
+                request_buyer_import(tx, by, course_id, buyer.id, *buyer.user_id, keeps)});
     if (out.empty() && std::ranges::any_of(found, &external_buyer::can_import))
         throw invalid("resolution",
             std::string(say("Boomstream does not report which video this buyer can watch. Unlock that lesson "
@@ -104,10 +104,10 @@ nlohmann::json refusals_view(const page_translator& tr, const std::vector<unfini
 // As import_or_ignore_buyers.
 async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request);
-    const auto course_id = f.id("course");
-    const auto user_id = validate_uuid(f.text("user"), "user");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto course_id = submitted.id("course");
+    const auto user_id = validate_uuid(submitted.text("user"), "user");
+    submitted.reject_unread_fields();
     require_can_repair(who, course_id);
     const auto by = who.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
@@ -162,16 +162,16 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
     data["may_decide"] = may;
     data["may_leave"] = may && count.ignored < count.all;
     data["rows"] = nlohmann::json::array();
-    for (const auto& b : found) {
+    for (const auto& buyer : found) {
         nlohmann::json one;
-        one["buyer_id"] = base::to_string(b.id);
-        one["email"] = b.email;
-        one["student_path"] = b.user_id ? student_page_path(*b.user_id) : std::string();
-        one["student"] = b.name.empty() ? b.email : b.name;
-        one["opens"] = describe_unlocked_lessons(tr, b);
-        one["until"] = b.ends_at ? tr.format_last_day(*b.ends_at) : tr.text(say("no expiry date"));
-        one["takes"] = may && b.can_import() && b.are_lessons_known();
-        one["takes_by_rules"] = may && b.can_import() && !b.are_lessons_known();
+        one["buyer_id"] = base::to_string(buyer.id);
+        one["email"] = buyer.email;
+        one["student_path"] = buyer.user_id ? student_page_path(*buyer.user_id) : std::string();
+        one["student"] = buyer.name.empty() ? buyer.email : buyer.name;
+        one["opens"] = describe_unlocked_lessons(tr, buyer);
+        one["until"] = buyer.ends_at ? tr.format_last_day(*buyer.ends_at) : tr.text(say("no expiry date"));
+        one["takes"] = may && buyer.can_import() && buyer.are_lessons_known();
+        one["takes_by_rules"] = may && buyer.can_import() && !buyer.are_lessons_known();
         data["rows"].push_back(std::move(one));
     }
     data["more"] = count.all > max_buyers_shown;
@@ -183,29 +183,29 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
 
 async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request);
-    const auto course_id = f.id("course");
-    const auto by_rules = f.text_or("by_rules", "");                // one buyer, whatever the resolution says
-    const auto what = by_rules.empty() ? f.text("what") : by_rules; // take, leave, or one buyer
-    buyer_decision d;
-    d.action = what == "leave" ? what : validate_buyer_action(f.text_or("resolution", "keep"));
-    f.text_or("resolution", "");
+    auto submitted = submitted_form(request);
+    const auto course_id = submitted.id("course");
+    const auto by_rules = submitted.text_or("by_rules", ""); // one buyer, whatever the resolution says
+    const auto what = by_rules.empty() ? submitted.text("what") : by_rules; // take, leave, or one buyer
+    buyer_decision decision;
+    decision.action = what == "leave" ? what : validate_buyer_action(submitted.text_or("resolution", "keep"));
+    submitted.text_or("resolution", "");
     if (!by_rules.empty())
-        d.action = "rules";
+        decision.action = "rules";
     if (what != "take" && what != "leave")
-        d.buyer = validate_uuid(what, "what");
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+        decision.buyer = validate_uuid(what, "what");
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     require_can_edit(who, course_id);
     const auto scope = scope_of(staff_member_of(who));
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
-        import_or_ignore_buyers(tx, by, scope, course_id, d);
+        import_or_ignore_buyers(tx, by, scope, course_id, decision);
     });
     co_return http::response::redirect(
         std::string(health_path) +
-        (d.action == "leave" ? "?done=buyers"
-                             : "/external-buyers?done=import&course=" + std::to_string(course_id)));
+        (decision.action == "leave" ? "?done=buyers"
+                                    : "/external-buyers?done=import&course=" + std::to_string(course_id)));
 }
 
 async::task<http::response> list_external_buyers_route(gateway& app, api_call& call)
@@ -222,11 +222,12 @@ async::task<http::response> list_external_buyers_route(gateway& app, api_call& c
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, skip, limit + 1);
     });
-    const auto shape = [](const external_buyer& b) -> nlohmann::json {
-        return {{"buyer_id", base::to_string(b.id)}, {"email", b.email},
-            {"subscription_code", b.subscription_code}, {"lessons", b.lessons},
-            {"can_keep", b.can_import() && b.are_lessons_known()}, {"ends_at", json_of(b.ends_at)},
-            {"is_ignored", b.is_ignored}, {"user_id", json_of(b.user_id)}};
+    const auto shape = [](const external_buyer& buyer) -> nlohmann::json {
+        return {{"buyer_id", base::to_string(buyer.id)}, {"email", buyer.email},
+            {"subscription_code", buyer.subscription_code}, {"lessons", buyer.lessons},
+            {"can_keep", buyer.can_import() && buyer.are_lessons_known()},
+            {"ends_at", json_of(buyer.ends_at)}, {"is_ignored", buyer.is_ignored},
+            {"user_id", json_of(buyer.user_id)}};
     };
     const auto cursor = [&](const external_buyer&) { return std::to_string(skip + limit); };
     auto out = list_response("buyers", found, limit, shape, cursor);
@@ -239,9 +240,9 @@ async::task<http::response> buyer_decision_route(gateway& app, api_call& call)
 {
     const auto course_id = path_id(call.request, "course_id");
     body_reader body(call.request);
-    buyer_decision d;
-    d.action = validate_buyer_action(body.text("resolution"));
-    d.buyer = body.optional_text("buyer", validate_uuid);
+    buyer_decision decision;
+    decision.action = validate_buyer_action(body.text("resolution"));
+    decision.buyer = body.optional_text("buyer", validate_uuid);
     call.by.why = body.reason();
     body.reject_unread_fields();
     const auto scope = scope_of(call.staff);
@@ -249,7 +250,7 @@ async::task<http::response> buyer_decision_route(gateway& app, api_call& call)
         require_course(tx, course_id, "course_id");
         nlohmann::json out;
         out["requests"] = nlohmann::json::array();
-        for (const auto& t : import_or_ignore_buyers(tx, call.by, scope, course_id, d))
+        for (const auto& t : import_or_ignore_buyers(tx, call.by, scope, course_id, decision))
             out["requests"].push_back({{"buyer_id", json_of(t.buyer_id)}, {"user_id", json_of(t.user_id)},
                 {"request_id", base::to_string(t.request_id)}});
         return json_response(202, out);

@@ -56,25 +56,25 @@ nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, 
     if (!pause)
         return out;
     const auto waiting = count_waiting_writes(tx, may.viewable_courses());
-    auto& p = out["paused"];
-    p["sentence"] = tr.text(say("Boomstream updates were paused by {who} ({when}): {why}"),
+    auto& paused = out["paused"];
+    paused["sentence"] = tr.text(say("Boomstream updates were paused by {who} ({when}): {why}"),
         {{"when", tr.format_time(pause->since)}, {"who", name_or_email("", pause->by)},
             {"why", pause->reason}});
-    p["waits"] = tr.plural(say("{n} video is queued for unlocking."),
-                     say("{n} videos are queued for unlocking."), waiting.unlock_count) +
-                 " " +
-                 tr.plural(say("{n} other update is pending."), say("{n} other updates are pending."),
-                     waiting.lock_count + waiting.update_count);
+    paused["waits"] = tr.plural(say("{n} video is queued for unlocking."),
+                          say("{n} videos are queued for unlocking."), waiting.unlock_count) +
+                      " " +
+                      tr.plural(say("{n} other update is pending."), say("{n} other updates are pending."),
+                          waiting.lock_count + waiting.update_count);
     return out;
 }
 
 // A crash before COMMIT changes nothing; after COMMIT the switch holds for all daemons.
 async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request);
-    const auto what = f.text("what");
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto what = submitted.text("what");
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     require_operator(rights_of(who));
     site::validate_one_of(what, "what", {"pause", "resume"});
     co_await app.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); });

@@ -28,17 +28,17 @@ constexpr std::string_view default_accent = "#1a56c4"; // site.css's default: ch
 constexpr site::image_field logo_field{"logo", {256, 256, 100 * 1024}, images::encode_png};
 constexpr base::uuid any_admin{}; // people and the admin token share one turn for uploads
 
-std::string logo_path(const school_branding& s)
+std::string logo_path(const school_branding& branding)
 {
-    return s.logo_id ? "/school/" + base::to_string(*s.logo_id) + ".png" : std::string();
+    return branding.logo_id ? "/school/" + base::to_string(*branding.logo_id) + ".png" : std::string();
 }
 
-void apply_branding(const school_branding& s)
+void apply_branding(const school_branding& branding)
 {
     auto out = site::current_school();
-    out.name = s.name;
-    out.logo = logo_path(s);
-    out.colours = s.accent.empty() ? std::string() : "/school/" + s.accent.substr(1) + ".css";
+    out.name = branding.name;
+    out.logo = logo_path(branding);
+    out.colours = branding.accent.empty() ? std::string() : "/school/" + branding.accent.substr(1) + ".css";
     site::set_school(std::move(out));
 }
 
@@ -69,30 +69,30 @@ std::string validate_accent(const std::string& text)
 async::task<branding_input> parse_branding_form(const http::request& request)
 {
     const auto type = request.headers.get("Content-Type").value_or("");
-    const auto f = multipart::parse(type, request.body);
+    const auto submitted = multipart::parse(type, request.body);
     branding_input out;
-    out.name = validate_line(f.text("name"), "name", 60);
-    out.accent = validate_accent(f.text("accent"));
-    if (const auto file = f.content("logo"); !file.empty())
+    out.name = validate_line(submitted.text("name"), "name", 60);
+    out.accent = validate_accent(submitted.text("accent"));
+    if (const auto file = submitted.content("logo"); !file.empty())
         out.logo = co_await site::reencode_image(any_admin, logo_field, std::string(file));
-    else if (!f.content("no_mark").empty())
+    else if (!submitted.content("no_mark").empty())
         out.logo = "";
     co_return out;
 }
 
-nlohmann::json branding_json(const school_branding& s)
+nlohmann::json branding_json(const school_branding& branding)
 {
-    return {{"name", json_or_null(s.name)}, {"accent", json_or_null(s.accent)},
-        {"logo", json_or_null(logo_path(s))}};
+    return {{"name", json_or_null(branding.name)}, {"accent", json_or_null(branding.accent)},
+        {"logo", json_or_null(logo_path(branding))}};
 }
 
 http::response render_branding_page(
-    gateway& app, const visitor& who, const school_branding& s, const std::string& error = {})
+    gateway& app, const visitor& who, const school_branding& branding, const std::string& error = {})
 {
     nlohmann::json data;
-    data["school_name"] = s.name;
-    data["chosen_accent"] = s.accent.empty() ? std::string(default_accent) : s.accent;
-    data["shown_logo"] = logo_path(s);
+    data["school_name"] = branding.name;
+    data["chosen_accent"] = branding.accent.empty() ? std::string(default_accent) : branding.accent;
+    data["shown_logo"] = logo_path(branding);
     data["error"] = error;
     return render_admin_page(
         app, who, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);

@@ -40,35 +40,36 @@ search_fields read_search_fields(Read read)
     return out;
 }
 
-std::string search_field(const search_fields& w, const std::string& name)
+std::string search_field(const search_fields& search, const std::string& name)
 {
-    const auto found = w.find(name);
-    return found == w.end() ? std::string() : found->second;
+    const auto found = search.find(name);
+    return found == search.end() ? std::string() : found->second;
 }
 
-std::string path_with_filter(search_fields w, const std::string& name, const std::string& value)
+std::string path_with_filter(search_fields search, const std::string& name, const std::string& value)
 {
-    w[name] = value;
+    search[name] = value;
     std::string out(dead_letters_path);
-    for (const auto& [key, text] : w)
+    for (const auto& [key, text] : search)
         out += (out.size() == dead_letters_path.size() ? "?" : "&") + key + "=" + base::percent_encode(text);
     return out;
 }
 
-async::task<dead_letter_filter> build_dead_letter_filter(gateway& app, const visitor& who, search_fields w)
+async::task<dead_letter_filter> build_dead_letter_filter(
+    gateway& app, const visitor& who, search_fields search)
 {
     if (!rights_of(who).repairs)
         throw request_error(error_kind::not_found, slug::not_found, "Page not found.");
     dead_letter_filter out;
-    if (w.contains("message"))
-        out.ids.insert(w["message"]);
-    out.cause = search_field(w, "cause");
-    if (w.contains("course"))
-        out.course_id = validate_stepik_id(w["course"], "course");
+    if (search.contains("message"))
+        out.ids.insert(search["message"]);
+    out.cause = search_field(search, "cause");
+    if (search.contains("course"))
+        out.course_id = validate_stepik_id(search["course"], "course");
     for (const auto* const name : {"from", "to"}) {
-        if (!w.contains(name))
+        if (!search.contains(name))
             continue;
-        const auto day = parse_day_range(w[name], reader_of(who));
+        const auto day = parse_day_range(search[name], reader_of(who));
         if (!day)
             throw invalid(name, "Invalid date. Use the format 2026-11-26.");
         if (name == std::string_view("from"))
@@ -76,31 +77,31 @@ async::task<dead_letter_filter> build_dead_letter_filter(gateway& app, const vis
         else
             out.to = day->to;
     }
-    if (w.contains("seen")) { // leave out messages that came after the preview
-        const auto seen = validate_time(w["seen"], "seen");
+    if (search.contains("seen")) { // leave out messages that came after the preview
+        const auto seen = validate_time(search["seen"], "seen");
         out.to = std::min(out.to.value_or(seen), seen);
     }
-    if (w.contains("student")) {
-        auto people = co_await find_matching_people(app, scope_of(staff_member_of(who)), w["student"]);
+    if (search.contains("student")) {
+        auto people = co_await find_matching_people(app, scope_of(staff_member_of(who)), search["student"]);
         out.people = std::move(people);
     }
     co_return out;
 }
 
 // Without "attempts ran out (8): ".
-std::string dead_letter_cause(const failed_message& m)
+std::string dead_letter_cause(const failed_message& message)
 {
-    return !m.error.empty() && m.reason.ends_with(m.error) ? m.error : m.reason;
+    return !message.error.empty() && message.reason.ends_with(message.error) ? message.error : message.reason;
 }
 
 std::string dead_letter_summary(
-    const page_translator& tr, const failed_message& m, const subject_names& names)
+    const page_translator& tr, const failed_message& message, const subject_names& names)
 {
     const texts::values args{{"student", names.student}, {"lesson", names.lesson}, {"course", names.course}};
     if (!names.student.empty() && !names.lesson.empty()) {
-        if (m.type == "lesson_passed" || m.type == "grant_requested")
+        if (message.type == "lesson_passed" || message.type == "grant_requested")
             return tr.text(say("{student}: the video for “{lesson}” failed to unlock."), args);
-        if (m.type == "grant_issued")
+        if (message.type == "grant_issued")
             return tr.text(say("{student} was not notified that “{lesson}” is unlocked."), args);
         return tr.text(say("{student}, “{lesson}”: an update failed."), args);
     }
@@ -112,12 +113,12 @@ std::string dead_letter_summary(
 }
 
 nlohmann::json dead_letter_row_json(
-    const page_translator& tr, const failed_message& m, const subject_names& names)
+    const page_translator& tr, const failed_message& message, const subject_names& names)
 {
     nlohmann::json out;
-    out["sentence"] = dead_letter_summary(tr, m, names);
-    out["when"] = m.failed_at ? tr.format_time(*m.failed_at) : std::string();
-    out["done"] = m.is_done;
+    out["sentence"] = dead_letter_summary(tr, message, names);
+    out["when"] = message.failed_at ? tr.format_time(*message.failed_at) : std::string();
+    out["done"] = message.is_done;
     return out;
 }
 
@@ -147,10 +148,10 @@ std::vector<dead_letter_group> group_by_cause(const std::map<std::string, dead_l
 std::string failure_period_text(const page_translator& tr, const dead_letter_group& group)
 {
     std::optional<base::time_point> first, last;
-    for (const auto* m : group.messages)
-        if (m->failed_at) {
-            first = std::min(first.value_or(*m->failed_at), *m->failed_at);
-            last = std::max(last.value_or(*m->failed_at), *m->failed_at);
+    for (const auto* message : group.messages)
+        if (message->failed_at) {
+            first = std::min(first.value_or(*message->failed_at), *message->failed_at);
+            last = std::max(last.value_or(*message->failed_at), *message->failed_at);
         }
     if (!first)
         return {};
@@ -158,13 +159,13 @@ std::string failure_period_text(const page_translator& tr, const dead_letter_gro
     return from == to ? from : from + " – " + to;
 }
 
-std::string message_count_text(const page_translator& tr, std::size_t n)
+std::string message_count_text(const page_translator& tr, std::size_t count)
 {
-    return tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(n));
+    return tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count));
 }
 
 // What a redrive of all that is shown would do.
-nlohmann::json redrive_preview_json(const page_translator& tr, const search_fields& w,
+nlohmann::json redrive_preview_json(const page_translator& tr, const search_fields& search,
     const std::string& queue, const dead_letter_matches& found)
 {
     const auto done =
@@ -178,7 +179,7 @@ nlohmann::json redrive_preview_json(const page_translator& tr, const search_fiel
         out["done"] =
             tr.plural(say("{n} was already processed and will be skipped and removed from this list."),
                 say("{n} were already processed and will be skipped and removed from this list."), done);
-    auto kept = w;
+    auto kept = search;
     kept["queue"] = queue;
     kept.emplace("seen", base::to_iso8601(tr.now()));
     out["kept"] = nlohmann::json::array();
@@ -188,14 +189,14 @@ nlohmann::json redrive_preview_json(const page_translator& tr, const search_fiel
 }
 
 nlohmann::json dead_letter_group_json(
-    const page_translator& tr, const search_fields& w, const dead_letter_group& group)
+    const page_translator& tr, const search_fields& search, const dead_letter_group& group)
 {
     nlohmann::json out;
     out["cause"] = group.cause;
     out["count"] = message_count_text(tr, group.messages.size());
     out["when"] = failure_period_text(tr, group);
     out["queue"] = group.queue;
-    auto only = w;
+    auto only = search;
     only["queue"] = group.queue;
     out["path"] = path_with_filter(only, "cause", group.cause);
     return out;
@@ -206,10 +207,10 @@ nlohmann::json dead_letter_group_json(
 async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
-    const auto w = read_search_fields([&](const char* name) { return query.text(name); });
+    const auto search = read_search_fields([&](const char* name) { return query.text(name); });
     query.reject_unread_fields();
-    const auto which = co_await build_dead_letter_filter(app, who, w);
-    std::vector<std::pair<std::string, std::size_t>> queues{{search_field(w, "queue"), 0}};
+    const auto which = co_await build_dead_letter_filter(app, who, search);
+    std::vector<std::pair<std::string, std::size_t>> queues{{search_field(search, "queue"), 0}};
     if (queues[0].first.empty())
         queues = co_await app.dead_letters.list();
     std::map<std::string, dead_letter_matches> found;
@@ -237,24 +238,25 @@ async::task<http::response> dead_letters_page(gateway& app, http::request& reque
     const page_translator tr(app.pages, who);
     nlohmann::json data;
     for (const auto* const name : {"cause", "student", "from", "to"})
-        data["asked"][name] = search_field(w, name);
+        data["asked"][name] = search_field(search, name);
     data["courses"] = course_filter_options(courses, which.course_id);
-    data["filtered"] = !w.empty();
+    data["filtered"] = !search.empty();
     data["groups"] = nlohmann::json::array();
     std::size_t ordinal = 0;
     for (const auto& group : groups) {
-        auto one = dead_letter_group_json(tr, w, group);
+        auto one = dead_letter_group_json(tr, search, group);
         one["number"] = data["groups"].size();
         one["narrows"] = groups.size() > 1;
         one["rows"] = nlohmann::json::array();
         for (std::size_t i = 0; i < std::min(group.messages.size(), max_per_cause); ++i, ++ordinal) {
-            const auto& m = shown[ordinal];
-            auto row = dead_letter_row_json(tr, m, names[ordinal]);
+            const auto& message = shown[ordinal];
+            auto row = dead_letter_row_json(tr, message, names[ordinal]);
             row["path"] = "";
-            if (group.messages.size() > 1 && !m.message_id.empty())
-                row["path"] = path_with_filter({{"queue", group.queue}}, "message", m.message_id);
-            row["inside"] = {{"type", m.type}, {"message_id", m.message_id}, {"handler", m.handler},
-                {"reason", m.reason}, {"body", is_utf8(m.body) ? m.body : std::string("(binary data)")}};
+            if (group.messages.size() > 1 && !message.message_id.empty())
+                row["path"] = path_with_filter({{"queue", group.queue}}, "message", message.message_id);
+            row["inside"] = {{"type", message.type}, {"message_id", message.message_id},
+                {"handler", message.handler}, {"reason", message.reason},
+                {"body", is_utf8(message.body) ? message.body : std::string("(binary data)")}};
             one["rows"].push_back(std::move(row));
         }
         one["more"] = group.messages.size() > max_per_cause;
@@ -262,7 +264,7 @@ async::task<http::response> dead_letters_page(gateway& app, http::request& reque
     }
     data["none"] = groups.empty();
     if (found.size() == 1)
-        data["plan"] = redrive_preview_json(tr, w, found.begin()->first, found.begin()->second);
+        data["plan"] = redrive_preview_json(tr, search, found.begin()->first, found.begin()->second);
     data["more"] =
         is_cut || std::any_of(found.begin(), found.end(), [](const auto& f) { return f.second.more; });
     co_return render_admin_page(app, who, dead_letters_section, "dead_letters", std::move(data));
@@ -270,13 +272,13 @@ async::task<http::response> dead_letters_page(gateway& app, http::request& reque
 
 async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request);
-    const auto w = read_search_fields([&](const char* name) { return f.text_if_sent(name); });
-    const bool forgets = f.text_or("do", "") == "discard";
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
-    const auto which = co_await build_dead_letter_filter(app, who, w);
-    const auto queue = search_field(w, "queue");
+    auto submitted = submitted_form(request);
+    const auto search = read_search_fields([&](const char* name) { return submitted.text_if_sent(name); });
+    const bool forgets = submitted.text_or("do", "") == "discard";
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
+    const auto which = co_await build_dead_letter_filter(app, who, search);
+    const auto queue = search_field(search, "queue");
     if (queue.empty())
         throw request_error(error_kind::not_found, slug::not_found, "Queue not found.", "queue");
     const auto found = co_await search_dead_letters(app, queue, which);
@@ -299,14 +301,14 @@ async::task<http::response> redrive_page(gateway& app, http::request& request, c
     const auto asked = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
     if (!asked || !rights_of(who).repairs)
         co_return app.pages.error_page(404, reader_of(who));
-    const auto r = co_await load_redrive_result(app, *asked);
+    const auto result = co_await load_redrive_result(app, *asked);
 
     const page_translator tr(app.pages, who);
     std::vector<failed_message> shown;
     std::vector<std::string> outcomes;
     std::vector<subject_names> names;
     co_await app.db.snapshot([&](db::transaction& tx) {
-        shown = r.failed_again;
+        shown = result.failed_again;
         shown.resize(std::min(shown.size(), max_result_rows));
         outcomes.assign(shown.size(), tr.text(say("failed again")));
         const auto add = [&](std::vector<std::string> ids, std::string_view outcome) {
@@ -316,15 +318,15 @@ async::task<http::response> redrive_page(gateway& app, http::request& request, c
                 outcomes.push_back(tr.text(outcome));
             }
         };
-        add(r.pending, say("retrying"));
-        add(r.done, say("done"));
+        add(result.pending, say("retrying"));
+        add(result.done, say("done"));
         add(asked->previously_processed, say("already processed"));
         names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
     });
 
     nlohmann::json data;
     const auto total = asked->requeued_message_ids.size();
-    const auto over = r.done.size() + r.failed_again.size();
+    const auto over = result.done.size() + result.failed_again.size();
     data["total"] = total;
     data["over"] = over;
     data["runs"] = over < total;
@@ -334,11 +336,11 @@ async::task<http::response> redrive_page(gateway& app, http::request& request, c
     const auto count = [&](const char* name, std::size_t n) {
         data["counts"][name] = tr.number(static_cast<std::int64_t>(n));
     };
-    count("done", r.done.size());
+    count("done", result.done.size());
     count("previously_processed", asked->previously_processed.size());
-    count("failed_again", r.failed_again.size());
-    count("in_queue", r.pending.size());
-    if (!r.failed_again.empty())
+    count("failed_again", result.failed_again.size());
+    count("in_queue", result.pending.size());
+    if (!result.failed_again.empty())
         data["failed_path"] = path_with_filter({}, "queue", asked->queue);
     data["rows"] = nlohmann::json::array();
     for (std::size_t i = 0; i < shown.size(); ++i) {

@@ -33,23 +33,23 @@ std::string queue_from_path(const http::request& request)
 
 // Reads the filter: from the query of a GET, or from the body of a POST.
 template <class Reader>
-dead_letter_filter read_dead_letter_filter(std::optional<std::string> (Reader::*text)(const char*), Reader& r,
-    std::optional<std::int64_t> course_id, std::optional<std::string>& student)
+dead_letter_filter read_dead_letter_filter(std::optional<std::string> (Reader::*text)(const char*),
+    Reader& source, std::optional<std::int64_t> course_id, std::optional<std::string>& student)
 {
     dead_letter_filter out;
-    if (const auto id = (r.*text)("message_id"))
+    if (const auto id = (source.*text)("message_id"))
         out.ids.insert(validate_line(*id, "message_id", 255, 1));
-    if (auto cause = (r.*text)("reason_contains")) {
+    if (auto cause = (source.*text)("reason_contains")) {
         if (cause->empty() || cause->find('\0') != cause->npos) // the audit log can't hold NUL
             throw invalid("reason_contains", "No failed messages match this reason.");
         out.cause = std::move(*cause);
     }
-    if (const auto from = (r.*text)("from"))
+    if (const auto from = (source.*text)("from"))
         out.from = validate_time(*from, "from");
-    if (const auto to = (r.*text)("to"))
+    if (const auto to = (source.*text)("to"))
         out.to = validate_time(*to, "to");
     out.course_id = course_id;
-    student = (r.*text)("student");
+    student = (source.*text)("student");
     return out;
 }
 
@@ -67,11 +67,13 @@ async::task<std::set<std::string>> require_matching_people(
     co_return out;
 }
 
-nlohmann::json dead_letter_json(const failed_message& m)
+nlohmann::json dead_letter_json(const failed_message& message)
 {
-    return {{"message_id", m.message_id}, {"type", m.type}, {"reason", m.reason}, {"handler", m.handler},
-        {"error", m.error}, {"failed_at", m.failed_at ? base::to_iso8601(*m.failed_at) : std::string()},
-        {"already_processed", m.is_done}, {"body", is_utf8(m.body) ? m.body : std::string("(binary data)")}};
+    return {{"message_id", message.message_id}, {"type", message.type}, {"reason", message.reason},
+        {"handler", message.handler}, {"error", message.error},
+        {"failed_at", message.failed_at ? base::to_iso8601(*message.failed_at) : std::string()},
+        {"already_processed", message.is_done},
+        {"body", is_utf8(message.body) ? message.body : std::string("(binary data)")}};
 }
 
 nlohmann::json failure_causes_json(const std::vector<failed_message>& messages)
@@ -167,20 +169,20 @@ async::task<http::response> redrive_result_route(gateway& app, api_call& call)
     if (!asked)
         throw request_error(
             error_kind::not_found, slug::not_found, "No redrive found with this ID.", "redrive_id");
-    const auto r = co_await load_redrive_result(app, *asked);
+    const auto result = co_await load_redrive_result(app, *asked);
     nlohmann::json out{{"queue", asked->queue}, {"requested_at", base::to_iso8601(asked->at)},
-        {"done", r.done.size()}, {"previously_processed", asked->previously_processed.size()},
-        {"failed_again", r.failed_again.size()}, {"in_queue", r.pending.size()}};
+        {"done", result.done.size()}, {"previously_processed", asked->previously_processed.size()},
+        {"failed_again", result.failed_again.size()}, {"in_queue", result.pending.size()}};
     auto& list = out["messages"] = nlohmann::json::array();
     const auto add = [&](const std::string& message_id, const char* outcome, const std::string& reason) {
         if (list.size() < limit)
             list.push_back({{"message_id", message_id}, {"outcome", outcome}, {"reason", reason}});
     };
-    for (const auto& m : r.failed_again)
+    for (const auto& m : result.failed_again)
         add(m.message_id, "failed_again", m.reason);
-    for (const auto& one : r.pending)
+    for (const auto& one : result.pending)
         add(one, "in_queue", "");
-    for (const auto& one : r.done)
+    for (const auto& one : result.done)
         add(one, "done", "");
     for (const auto& one : asked->previously_processed)
         add(one, "previously_processed", "");

@@ -28,18 +28,18 @@ std::string truncate_body(std::string text)
     return text + " …";
 }
 
-failed_message parse_dead_letter(const amqp::dead_letter& m)
+failed_message parse_dead_letter(const amqp::dead_letter& letter)
 {
     failed_message out;
-    out.message_id = m.message_id;
-    out.type = m.type;
-    out.reason = m.reason();
-    out.handler = m.header("x-handler");
-    out.error = m.header("x-last-error");
-    if (const auto at = base::parse_iso8601(m.header("x-first-failed-at")); at.has_value())
+    out.message_id = letter.message_id;
+    out.type = letter.type;
+    out.reason = letter.reason();
+    out.handler = letter.header("x-handler");
+    out.error = letter.header("x-last-error");
+    if (const auto at = base::parse_iso8601(letter.header("x-first-failed-at")); at.has_value())
         out.failed_at = *at;
     // parse only once: there may be thousands
-    const auto event = nlohmann::json::parse(m.body, nullptr, false);
+    const auto event = nlohmann::json::parse(letter.body, nullptr, false);
     if (!event.is_object() || !event.contains("data"))
         return out;
     feed_record about;
@@ -55,21 +55,22 @@ failed_message parse_dead_letter(const amqp::dead_letter& m)
 
 } // namespace
 
-bool dead_letter_filter::matches(const failed_message& m) const
+bool dead_letter_filter::matches(const failed_message& message) const
 {
     const auto is_about = [&] {
-        return (m.user_id && people->contains(base::to_string(*m.user_id))) ||
-               (m.stepik_user_id && people->contains(std::to_string(*m.stepik_user_id)));
+        return (message.user_id && people->contains(base::to_string(*message.user_id))) ||
+               (message.stepik_user_id && people->contains(std::to_string(*message.stepik_user_id)));
     };
-    return (ids.empty() || ids.contains(m.message_id)) &&
-           base::to_lower(m.reason).find(base::to_lower(cause)) != std::string::npos &&
-           (!from || (m.failed_at && *m.failed_at >= *from)) && (!to || !m.failed_at || *m.failed_at < *to) &&
-           (!course_id || m.course_id == course_id) && (!people || is_about()) &&
-           (!courses || (m.course_id && courses->contains(*m.course_id)));
+    return (ids.empty() || ids.contains(message.message_id)) &&
+           base::to_lower(message.reason).find(base::to_lower(cause)) != std::string::npos &&
+           (!from || (message.failed_at && *message.failed_at >= *from)) &&
+           (!to || !message.failed_at || *message.failed_at < *to) &&
+           (!course_id || message.course_id == course_id) && (!people || is_about()) &&
+           (!courses || (message.course_id && courses->contains(*message.course_id)));
 }
 
-dead_letters::dead_letters(amqp::settings s, async::thread_pool& threads)
-    : broker_(std::move(s)), threads_(threads)
+dead_letters::dead_letters(amqp::settings settings, async::thread_pool& threads)
+    : broker_(std::move(settings)), threads_(threads)
 {}
 
 bool dead_letters::is_known_queue(const std::string& queue)
@@ -91,13 +92,13 @@ async::task<dead_letter_matches> dead_letters::search(std::string queue, dead_le
     const auto load = [broker = broker_, queue, which = std::move(which)] {
         dead_letter_matches out;
         std::size_t seen = 0;
-        amqp::dead_letters(broker).for_each_message(queue, max_scanned, [&](const amqp::dead_letter& m) {
+        amqp::dead_letters(broker).for_each_message(queue, max_scanned, [&](const amqp::dead_letter& letter) {
             ++seen;
-            auto message = parse_dead_letter(m);
+            auto message = parse_dead_letter(letter);
             if (!which.matches(message))
                 return;
             if (out.messages.size() < max_bodies)
-                message.body = truncate_body(without_notification_content(m.body));
+                message.body = truncate_body(without_notification_content(letter.body));
             out.messages.push_back(std::move(message));
         });
         out.more = seen == max_scanned;

@@ -28,7 +28,7 @@ struct dead_letter_filter
     std::optional<std::set<std::string>> people{};   // any of their ids, here or at Stepik
     std::optional<std::set<std::int64_t>> courses{}; // those that the viewer may repair
 
-    bool matches(const failed_message& m) const;
+    bool matches(const failed_message& message) const;
 };
 
 struct dead_letter_matches
@@ -41,7 +41,7 @@ struct dead_letter_matches
 class dead_letters
 {
 public:
-    dead_letters(amqp::settings s, async::thread_pool& threads);
+    dead_letters(amqp::settings settings, async::thread_pool& threads);
 
     // Is there such a queue in our topology?
     static bool is_known_queue(const std::string& queue);

@@ -20,11 +20,11 @@ public:
         const std::vector<lesson_stats>& all, const std::vector<last_passed>& furthest)
         : tr_(tr), course_id_(course_id), furthest_(furthest)
     {
-        for (const auto& l : all)
-            if (l.passable) {
-                lessons_.push_back(&l);
-                numbers_.push_back(std::to_string(&l - all.data() + 1));
-                ids_.push_back(l.lesson_id);
+        for (const auto& lesson : all)
+            if (lesson.passable) {
+                lessons_.push_back(&lesson);
+                numbers_.push_back(std::to_string(&lesson - all.data() + 1));
+                ids_.push_back(lesson.lesson_id);
             }
         everybody_ = reach_of(&last_passed::people);
     }
@@ -77,15 +77,15 @@ private:
 
     nlohmann::json drop_json(std::size_t i) const
     {
-        const auto& r = everybody_[i];
+        const auto& row = everybody_[i];
         const auto inactive = reach_of(&last_passed::inactive)[i].stopped;
         const auto unknown = reach_of(&last_passed::without_account)[i].stopped;
         return {{"lesson_title", title_of(i)}, {"module_title", lessons_[i]->module_title},
-            {"stopped", tr_.number(r.stopped)}, {"reached", tr_.number(r.reached)},
-            {"share", site::format_share(r.stopped, r.reached)},
+            {"stopped", tr_.number(row.stopped)}, {"reached", tr_.number(row.reached)},
+            {"share", site::format_share(row.stopped, row.reached)},
             {"inactive", inactive > 0 ? tr_.number(inactive) : ""},
             {"without_account", unknown > 0 ? tr_.number(unknown) : ""},
-            {"count", unknown < r.stopped ? tr_.number(r.stopped - unknown) : ""},
+            {"count", unknown < row.stopped ? tr_.number(row.stopped - unknown) : ""},
             {"audience",
                 "audience=stopped_at:" + std::to_string(ids_[i]) + "&course=" + std::to_string(course_id_)}};
     }

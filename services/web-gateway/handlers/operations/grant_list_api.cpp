@@ -22,29 +22,30 @@ constexpr auto grant_cause_names = std::to_array<std::string_view>({"on_pass", "
 static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
-void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& f)
+void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& filter)
 {
-    if (f.course_id) {
-        require_can_view(may, *f.course_id);
-        require_course(tx, *f.course_id, "course");
+    if (filter.course_id) {
+        require_can_view(may, *filter.course_id);
+        require_course(tx, *filter.course_id, "course");
     }
-    if (!f.lesson_id)
+    if (!filter.lesson_id)
         return;
-    auto with_it = courses_with_lesson(tx, *f.lesson_id);
+    auto with_it = courses_with_lesson(tx, *filter.lesson_id);
     std::erase_if(with_it, [&](std::int64_t id) { return !may.can_view(id); });
-    const bool known =
-        f.course_id ? std::binary_search(with_it.begin(), with_it.end(), *f.course_id) : !with_it.empty();
+    const bool known = filter.course_id
+                           ? std::binary_search(with_it.begin(), with_it.end(), *filter.course_id)
+                           : !with_it.empty();
     if (!known)
         throw request_error(error_kind::not_found, slug::lesson_not_found,
-            "No lesson " + std::to_string(*f.lesson_id) + " was found.", "lesson");
+            "No lesson " + std::to_string(*filter.lesson_id) + " was found.", "lesson");
 }
 
-nlohmann::json grant_json(const listed_grant& l)
+nlohmann::json grant_json(const listed_grant& listed)
 {
-    auto out = json_of(l.grant);
-    out.update(json_of(l));
-    out["email"] = l.email;
-    out["boom_media"] = l.boom_media;
+    auto out = json_of(listed.grant);
+    out.update(json_of(listed));
+    out["email"] = listed.email;
+    out["boom_media"] = listed.boom_media;
     return out;
 }
 

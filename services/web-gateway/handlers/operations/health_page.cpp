@@ -56,26 +56,26 @@ std::string failure_reason_text(const page_translator& tr, const std::string& re
 }
 
 // "3 missing, 1 too many": what an audit found, or how it stands.
-std::string audit_result_text(const page_translator& tr, const boomstream_audit& a)
+std::string audit_result_text(const page_translator& tr, const boomstream_audit& audit)
 {
-    if (a.state == audit_state::failed)
-        return tr.text(say("Failed: {why}"), {{"why", failure_reason_text(tr, a.detail.value_or(""))}});
-    if (!a.finished_at)
-        return tr.text(a.started_at ? say("In progress.") : say("Queued."));
+    if (audit.state == audit_state::failed)
+        return tr.text(say("Failed: {why}"), {{"why", failure_reason_text(tr, audit.detail.value_or(""))}});
+    if (!audit.finished_at)
+        return tr.text(audit.started_at ? say("In progress.") : say("Queued."));
     std::string out;
-    for (const auto& finding : nlohmann::json::parse(a.findings))
+    for (const auto& finding : nlohmann::json::parse(audit.findings))
         if (finding.value("kind", "") == "unreadable")
             out += tr.text(say("Subscription {code} could not be compared. {why}"),
                        {{"code", finding.value("subscription", "")},
                            {"why", failure_reason_text(tr, finding.value("detail", ""))}}) +
                    " ";
-    if (a.missing + a.extra + a.wrong_expiry_count == 0)
+    if (audit.missing + audit.extra + audit.wrong_expiry_count == 0)
         return out.empty() ? tr.text(say("Boomstream is in sync.")) : out;
     out += tr.text(say("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
-        {{"missing", std::to_string(a.missing)}, {"extra", std::to_string(a.extra)},
-            {"early", std::to_string(a.wrong_expiry_count)}});
-    if (!a.dry_run)
-        out += " " + tr.text(say("Fixed: {n}."), {{"n", std::to_string(a.repaired)}});
+        {{"missing", std::to_string(audit.missing)}, {"extra", std::to_string(audit.extra)},
+            {"early", std::to_string(audit.wrong_expiry_count)}});
+    if (!audit.dry_run)
+        out += " " + tr.text(say("Fixed: {n}."), {{"n", std::to_string(audit.repaired)}});
     return out;
 }
 
@@ -121,24 +121,26 @@ std::vector<retried_grant> retry_failed_grants(
 }
 
 // Where the grants of one cause are listed and asked for again.
-std::string failures_page_path(const failure_cause& c)
+std::string failures_page_path(const failure_cause& cause)
 {
-    return "/admin/problems/failures?course=" + std::to_string(c.course_id) +
-           "&for=" + (c.needs_action ? "person" : "itself") + "&reason=" + base::percent_encode(c.reason);
+    return "/admin/problems/failures?course=" + std::to_string(cause.course_id) +
+           "&for=" + (cause.needs_action ? "person" : "itself") +
+           "&reason=" + base::percent_encode(cause.reason);
 }
 
-nlohmann::json failure_group_json(const page_translator& tr, const failure_group& f)
+nlohmann::json failure_group_json(const page_translator& tr, const failure_group& group)
 {
     nlohmann::json one;
-    one["path"] = failures_page_path(f.cause);
-    one["course_title"] = f.course_title.empty() ? std::to_string(f.cause.course_id) : f.course_title;
-    one["reason"] = failure_reason_text(tr, f.cause.reason);
-    one["grants"] = tr.plural(say("{n} video"), say("{n} videos"), f.grants);
-    one["people"] = tr.plural(say("{n} person waiting"), say("{n} people waiting"), f.people);
-    one["since"] = tr.format_time(f.since);
-    one["next"] = !f.cause.needs_action && faults::needs_author(f.cause.reason)
+    one["path"] = failures_page_path(group.cause);
+    one["course_title"] =
+        group.course_title.empty() ? std::to_string(group.cause.course_id) : group.course_title;
+    one["reason"] = failure_reason_text(tr, group.cause.reason);
+    one["grants"] = tr.plural(say("{n} video"), say("{n} videos"), group.grants);
+    one["people"] = tr.plural(say("{n} person waiting"), say("{n} people waiting"), group.people);
+    one["since"] = tr.format_time(group.since);
+    one["next"] = !group.cause.needs_action && faults::needs_author(group.cause.reason)
                       ? tr.text(say("retries will fail until you fix this"))
-                      : next_retry_text(tr, f.cause.needs_action, f.next_attempt_at);
+                      : next_retry_text(tr, group.cause.needs_action, group.next_attempt_at);
     return one;
 }
 
@@ -156,23 +158,23 @@ struct health_view
 };
 
 nlohmann::json course_health_json(
-    const page_translator& tr, const health_view& v, const course& c, const staff_rights& may)
+    const page_translator& tr, const health_view& view, const course& course, const staff_rights& may)
 {
     nlohmann::json one;
-    one["course_id"] = c.id;
-    one["course_title"] = c.name();
-    const auto readiness = std::ranges::find(v.readiness, c.id, &faults::course_readiness::course_id);
-    if (readiness != v.readiness.end())
+    one["course_id"] = course.id;
+    one["course_title"] = course.name();
+    const auto readiness = std::ranges::find(view.readiness, course.id, &faults::course_readiness::course_id);
+    if (readiness != view.readiness.end())
         one["readiness"] = {{"sentence", translate(tr, readiness->sentences())}, {"ready", readiness->ready},
             {"earned", std::max<std::int64_t>(readiness->earned, 1)}};
     one["audits"] = nlohmann::json::array();
-    const auto audits = v.audits.find(c.id);
-    if (audits != v.audits.end())
-        for (const auto& a : audits->second) {
+    const auto audits = view.audits.find(course.id);
+    if (audits != view.audits.end())
+        for (const auto& audit : audits->second) {
             one["audits"].push_back(
-                {{"kind", tr.text(a.dry_run ? say("compared") : say("compared and fixed"))},
-                    {"when", a.started_at ? tr.format_time(*a.started_at) : std::string()},
-                    {"outcome", audit_result_text(tr, a)}});
+                {{"kind", tr.text(audit.dry_run ? say("compared") : say("compared and fixed"))},
+                    {"when", audit.started_at ? tr.format_time(*audit.started_at) : std::string()},
+                    {"outcome", audit_result_text(tr, audit)}});
         }
     one["may_repair"] = may.repairs;
     one["is_operator"] = may.sees_all;
@@ -212,9 +214,9 @@ async::task<bool> add_dead_letters(gateway& app, const page_translator& tr, std:
 // A module with a section here watches the daemons more closely than the core can.
 bool has_health_module()
 {
-    return std::ranges::any_of(slices::enabled_slices(), [](const slices::slice& s) {
+    return std::ranges::any_of(slices::enabled_slices(), [](const slices::slice& slice) {
         return std::ranges::count(
-                   s.navigation, slices::menu_location::health, &slices::navigation_entry::place) > 0;
+                   slice.navigation, slices::menu_location::health, &slices::navigation_entry::place) > 0;
     });
 }
 
@@ -233,13 +235,13 @@ void add_daemon_alert(std::vector<site::alert>& alerts, site::alert alert,
 bool add_health_sections(const std::vector<health_section>& all, health_view& view, nlohmann::json& data)
 {
     bool has_broken = false;
-    for (const auto& s : all) {
-        if (!s.html) {
-            view.silent_daemons.push_back(s.daemon);
+    for (const auto& daemon : all) {
+        if (!daemon.html) {
+            view.silent_daemons.push_back(daemon.daemon);
             continue;
         }
-        const bool is_broken = s.html->find(" data-broken") != std::string::npos;
-        data[is_broken ? "broken_sections" : "daemon_sections"].push_back({{"html", *s.html}});
+        const bool is_broken = daemon.html->find(" data-broken") != std::string::npos;
+        data[is_broken ? "broken_sections" : "daemon_sections"].push_back({{"html", *daemon.html}});
         has_broken = has_broken || is_broken;
     }
     return has_broken;
@@ -326,8 +328,8 @@ async::task<http::response> health_page(gateway& app, http::request& request, co
     const bool has_outage = add_health_sections(sections, found, data);
     auto alerts = health_alerts(tr, found, who, links);
     bool needs_attention =
-        has_outage || !alerts.empty() || std::ranges::any_of(found.failures, [](const failure_group& f) {
-            return !f.cause.needs_action && !faults::is_temporary(f.cause.reason);
+        has_outage || !alerts.empty() || std::ranges::any_of(found.failures, [](const failure_group& group) {
+            return !group.cause.needs_action && !faults::is_temporary(group.cause.reason);
         });
     if (may.repairs)
         needs_attention |= co_await add_dead_letters(app, tr, alerts);
@@ -374,12 +376,12 @@ async::task<http::response> failures_page(gateway& app, http::request& request, 
     found.resize(std::min(found.size(), static_cast<std::size_t>(max_shown)));
     data["reason"] = failure_reason_text(tr, cause.reason);
     data["rows"] = nlohmann::json::array();
-    for (const auto& f : found) {
+    for (const auto& failed : found) {
         data["rows"].push_back(
-            {{"lesson", f.lesson_title.empty() ? std::to_string(f.lesson_id) : f.lesson_title},
-                {"since", tr.format_time(f.since)},
-                {"next", next_retry_text(tr, cause.needs_action, f.next_attempt_at)}});
-        links.add_with_email(data["rows"].back(), f.user_id, f.email);
+            {{"lesson", failed.lesson_title.empty() ? std::to_string(failed.lesson_id) : failed.lesson_title},
+                {"since", tr.format_time(failed.since)},
+                {"next", next_retry_text(tr, cause.needs_action, failed.next_attempt_at)}});
+        links.add_with_email(data["rows"].back(), failed.user_id, failed.email);
     }
     data["none"] = found.empty();
     data["may_retry"] = !found.empty() && rights_of(who).can_repair(cause.course_id);
@@ -394,13 +396,13 @@ async::task<http::response> failures_page(gateway& app, http::request& request, 
 // open grant changes nothing.
 async::task<http::response> retry_failed_grants_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request);
+    auto submitted = submitted_form(request);
     failure_cause cause;
-    cause.course_id = f.id("course");
-    cause.needs_action = parse_needs_action(f.text("for"));
-    cause.reason = f.text("cause");
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+    cause.course_id = submitted.id("course");
+    cause.needs_action = parse_needs_action(submitted.text("for"));
+    cause.reason = submitted.text("cause");
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     require_can_repair(who, cause.course_id);
     co_await app.db.transact([&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); });
     co_return http::response::redirect(std::string(health_path) + "?done=retried");
@@ -409,13 +411,13 @@ async::task<http::response> retry_failed_grants_form(gateway& app, http::request
 // As above.
 async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& who)
 {
-    auto f = submitted_form(request);
-    const auto course_id = f.id("course");
-    const bool repairs = f.text("what") == "repair";
+    auto submitted = submitted_form(request);
+    const auto course_id = submitted.id("course");
+    const bool repairs = submitted.text("what") == "repair";
     auto by = who.as_actor(request);
-    if (repairs || f.text_if_sent("reason")) // a comparison changes nothing, so it needs no reason
-        by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+    if (repairs || submitted.text_if_sent("reason")) // a comparison changes nothing, so it needs no reason
+        by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     require_can_repair(who, course_id);
     constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request
     co_await app.db.transact([&](db::transaction& tx) {
@@ -437,13 +439,15 @@ async::task<http::response> list_problems_route(gateway& app, api_call& call)
     all.erase(all.begin(), all.begin() + std::min<std::ptrdiff_t>(skip, std::ssize(all)));
     const texts::localizer tr(
         app.pages.translations(), {response_language(call.request, requested_language, "en")});
-    const auto shape = [&](const staff_problem& f) -> nlohmann::json {
-        return {{"kind", f.kind->name}, {"course_id", json_of(f.course_id)},
-            {"sentence", problem_summary(tr, f)}, {"detail", translate(tr, f.explanation())},
-            {"advice", tr.text(f.kind->advice)}, {"people", f.people}, {"since", json_of(f.since)},
-            {"user_id", f.user_id ? nlohmann::json(base::to_string(*f.user_id)) : nlohmann::json()},
-            {"email", f.user_id ? nlohmann::json(f.email) : nlohmann::json()},
-            {"page", problem_page_path(f)}};
+    const auto shape = [&](const staff_problem& problem) -> nlohmann::json {
+        return {{"kind", problem.kind->name}, {"course_id", json_of(problem.course_id)},
+            {"sentence", problem_summary(tr, problem)}, {"detail", translate(tr, problem.explanation())},
+            {"advice", tr.text(problem.kind->advice)}, {"people", problem.people},
+            {"since", json_of(problem.since)},
+            {"user_id",
+                problem.user_id ? nlohmann::json(base::to_string(*problem.user_id)) : nlohmann::json()},
+            {"email", problem.user_id ? nlohmann::json(problem.email) : nlohmann::json()},
+            {"page", problem_page_path(problem)}};
     };
     const auto cursor = [&](const staff_problem&) { return std::to_string(skip + limit); };
     co_return http::response::json(200, list_response("problems", std::move(all), limit, shape, cursor));
@@ -458,10 +462,11 @@ async::task<http::response> list_failures_route(gateway& app, api_call& call)
     const auto found = co_await app.db.transact([&](db::transaction& tx) {
         return failures_by_cause(tx, call.staff.rights.viewable_courses(), skip, limit + 1);
     });
-    const auto shape = [](const failure_group& f) -> nlohmann::json {
-        return {{"course_id", f.cause.course_id}, {"provider_reason", f.cause.reason},
-            {"needs_manual_action", f.cause.needs_action}, {"grants", f.grants}, {"people", f.people},
-            {"since", base::to_iso8601(f.since)}, {"next_attempt_at", json_of(f.next_attempt_at)}};
+    const auto shape = [](const failure_group& group) -> nlohmann::json {
+        return {{"course_id", group.cause.course_id}, {"provider_reason", group.cause.reason},
+            {"needs_manual_action", group.cause.needs_action}, {"grants", group.grants},
+            {"people", group.people}, {"since", base::to_iso8601(group.since)},
+            {"next_attempt_at", json_of(group.next_attempt_at)}};
     };
     const auto cursor = [&](const failure_group&) { return std::to_string(skip + limit); };
     co_return http::response::json(200, list_response("failures", found, limit, shape, cursor));

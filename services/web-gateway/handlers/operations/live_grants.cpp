@@ -162,8 +162,8 @@ grant_list_params parse_grant_list_params(const http::request& request, const vi
 class grant_table_builder : public page_translator
 {
 public:
-    grant_table_builder(const pages& p, const visitor& who)
-        : page_translator(p, who), pages_(p), shows_stages_(rights_of(who).sees_all)
+    grant_table_builder(const pages& renderer, const visitor& who)
+        : page_translator(renderer, who), pages_(renderer), shows_stages_(rights_of(who).sees_all)
     {}
 
     nlohmann::json rows_json(
@@ -178,45 +178,50 @@ public:
 private:
     // The time between two timestamps; empty if either is missing.
     std::string elapsed_text(
-        const std::optional<base::time_point>& a, const std::optional<base::time_point>& b) const
+        const std::optional<base::time_point>& start, const std::optional<base::time_point>& end) const
     {
-        return a && b ? format_duration(*b - *a, pages_, seen_by) : std::string();
+        return start && end ? format_duration(*end - *start, pages_, seen_by) : std::string();
     }
 
-    nlohmann::json row_json(const live_grant& g, const site::contact_links& links, base::time_point now) const
+    nlohmann::json row_json(
+        const live_grant& grant, const site::contact_links& links, base::time_point now) const
     {
         nlohmann::json out;
-        out["grant_id"] = base::to_string(g.grant_id);
-        const auto changed = g.updated_at ? g.updated_at : g.confirmed_at ? g.confirmed_at : g.queued_at;
+        out["grant_id"] = base::to_string(grant.grant_id);
+        const auto changed = grant.updated_at     ? grant.updated_at
+                             : grant.confirmed_at ? grant.confirmed_at
+                                                  : grant.queued_at;
         out["when"] = changed ? pages_.format_time(*changed, now, seen_by) : std::string();
         out["when_exactly"] = changed ? base::to_iso8601(*changed) : std::string();
-        links.add_with_email(out, g.user_id, g.email);
-        out["initials"] = initials_of(name_or_email(links.name(g.user_id), g.email));
-        out["lesson"] = g.lesson_title.empty() ? std::to_string(g.lesson_id) : g.lesson_title;
-        out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
-        out["state"] = badge_of(g.state).style;
-        out["state_label"] = text(badge_of(g.state).text);
+        links.add_with_email(out, grant.user_id, grant.email);
+        out["initials"] = initials_of(name_or_email(links.name(grant.user_id), grant.email));
+        out["lesson"] = grant.lesson_title.empty() ? std::to_string(grant.lesson_id) : grant.lesson_title;
+        out["course"] = grant.course_title.empty() ? std::to_string(grant.course_id) : grant.course_title;
+        out["state"] = badge_of(grant.state).style;
+        out["state_label"] = text(badge_of(grant.state).text);
         out["note"] =
-            g.state == grant_state::failed
-                ? translate(*this, faults::describe_boomstream_error(g.provider_reason.value_or("")))
-            : g.state == grant_state::revoked
-                ? courses::describe_stored_reason(*this, g.revoke_reason.value_or(""))
+            grant.state == grant_state::failed
+                ? translate(*this, faults::describe_boomstream_error(grant.provider_reason.value_or("")))
+            : grant.state == grant_state::revoked
+                ? courses::describe_stored_reason(*this, grant.revoke_reason.value_or(""))
                 : std::string();
-        if (g.state == grant_state::confirmed && g.is_video_broken)
+        if (grant.state == grant_state::confirmed && grant.is_video_broken)
             out.update({{"state", "bad"}, {"state_label", text(say("Cannot watch"))}});
-        const auto* cause = find_label(grant_cause_labels, g.cause);
-        out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
+        const auto* cause = find_label(grant_cause_labels, grant.cause);
+        out["cause"] = cause != nullptr ? text(cause->text) : grant.cause;
         out["in_detail"] = shows_stages_;
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
-        out["to_seen"] = elapsed_text(g.earliest_passed_at, g.seen_at);
-        const auto known = g.seen_at ? g.seen_at : g.queued_at;
-        out["to_asked"] = elapsed_text(known, g.requested_at);
-        out["to_confirmed"] = elapsed_text(g.requested_at ? g.requested_at : known, g.confirmed_at);
+        out["to_seen"] = elapsed_text(grant.earliest_passed_at, grant.seen_at);
+        const auto known = grant.seen_at ? grant.seen_at : grant.queued_at;
+        out["to_asked"] = elapsed_text(known, grant.requested_at);
+        out["to_confirmed"] =
+            elapsed_text(grant.requested_at ? grant.requested_at : known, grant.confirmed_at);
         // A reopened lesson gets no new notification, so an earlier notified_at belongs to the first opening.
-        const bool is_notified = g.priority == "fresh" && g.notified_at >= g.confirmed_at;
-        out["to_notified"] = is_notified ? elapsed_text(g.confirmed_at, g.notified_at) : std::string();
-        out["in_all"] =
-            g.priority == "fresh" ? elapsed_text(g.earliest_passed_at, g.confirmed_at) : std::string();
+        const bool is_notified = grant.priority == "fresh" && grant.notified_at >= grant.confirmed_at;
+        out["to_notified"] =
+            is_notified ? elapsed_text(grant.confirmed_at, grant.notified_at) : std::string();
+        out["in_all"] = grant.priority == "fresh" ? elapsed_text(grant.earliest_passed_at, grant.confirmed_at)
+                                                  : std::string();
         return out;
     }
 
@@ -244,16 +249,16 @@ struct grants_view
     std::string cursor; // the event log's cursor at the same moment
 };
 
-grants_view load_grants_view(db::transaction& tx, const visitor& who, const grant_list_params& w,
+grants_view load_grants_view(db::transaction& tx, const visitor& who, const grant_list_params& params,
     const std::vector<base::time_point>& hours)
 {
     grants_view out;
     out.cursor = to_string(feed_end_cursor(tx));
     out.courses = list_visible_courses(tx, rights_of(who));
-    out.grants = find_grants(tx, w.filter, w.before, grants_per_page + 1);
+    out.grants = find_grants(tx, params.filter, params.before, grants_per_page + 1);
     out.links = {tx, who, out.grants, &live_grant::user_id};
     if (rights_of(who).sees_all)
-        out.times = load_unlock_latency(tx, w.filter, hours);
+        out.times = load_unlock_latency(tx, params.filter, hours);
     return out;
 }
 
@@ -265,13 +270,13 @@ affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
     for (const auto& one : items) {
         const auto data = nlohmann::json::parse(one.item->data, nullptr, false);
         if (one.item->type == "lesson_passed") {
-            affected_grants::pass p;
-            p.course_id = one.item->course_id.value_or(0);
-            p.stepik_user_id = one.item->stepik_user_id.value_or(0);
+            affected_grants::pass pass;
+            pass.course_id = one.item->course_id.value_or(0);
+            pass.stepik_user_id = one.item->stepik_user_id.value_or(0);
             const auto lesson = data.find("lesson_id");
-            p.lesson_id =
+            pass.lesson_id =
                 lesson != data.end() && lesson->is_number_integer() ? lesson->get<std::int64_t>() : 0;
-            out.passes.push_back(p);
+            out.passes.push_back(pass);
             continue;
         }
         if (one.item->type == "notification_sent") {
@@ -294,8 +299,8 @@ affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
 class grant_row_formatter final : public feed_formatter
 {
 public:
-    grant_row_formatter(gateway& app, std::string token_hash, grant_list_params w, const visitor& who)
-        : g_(app), token_hash_(std::move(token_hash)), params_(std::move(w)), who_(who),
+    grant_row_formatter(gateway& app, std::string token_hash, grant_list_params params, const visitor& who)
+        : app_(app), token_hash_(std::move(token_hash)), params_(std::move(params)), who_(who),
           builder_(app.pages, who)
     {}
 
@@ -310,7 +315,7 @@ public:
         std::vector<live_grant> grants;
         site::contact_links links;
         std::vector<latency_percentiles> times;
-        const bool may_see = co_await g_.db.snapshot([&](db::transaction& tx) {
+        const bool may_see = co_await app_.db.snapshot([&](db::transaction& tx) {
             const auto session = find_session(tx, token_hash_);
             if (!session)
                 return false;
@@ -331,8 +336,8 @@ public:
         if (with_times) {
             latency_sent_at_ = clock;
             out += format_event({}, "times",
-                g_.pages.render_partial("unlock_latency",
-                    todays_unlock_latency_json(g_.pages, builder_, times), builder_.seen_by));
+                app_.pages.render_partial("unlock_latency",
+                    todays_unlock_latency_json(app_.pages, builder_, times), builder_.seen_by));
         }
         if (!grants.empty() || !which.ids.empty())
             out += format_event(id, "grants", changed_rows_payload(which, grants, links, now));
@@ -342,11 +347,11 @@ public:
 private:
     static std::string format_event(const std::string& id, const std::string& type, std::string data)
     {
-        http::sse_event e;
-        e.id = id;
-        e.event = type;
-        e.data = std::move(data);
-        return http::format_sse(e);
+        http::sse_event event;
+        event.id = id;
+        event.event = type;
+        event.data = std::move(data);
+        return http::format_sse(event);
     }
 
     // The rows as HTML, and the ids of the grants that no longer match the filter.
@@ -356,7 +361,7 @@ private:
         nlohmann::json data;
         data["rows"] = builder_.rows_json(grants, links, now);
         nlohmann::json out;
-        out["html"] = g_.pages.render_partial("grant_rows", data, builder_.seen_by);
+        out["html"] = app_.pages.render_partial("grant_rows", data, builder_.seen_by);
         out["gone"] = nlohmann::json::array();
         for (const auto& id : which.ids)
             if (std::none_of(
@@ -365,7 +370,7 @@ private:
         return out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
     }
 
-    gateway& g_;
+    gateway& app_;
     std::string token_hash_;
     grant_list_params params_;
     visitor who_; // as when the stream began

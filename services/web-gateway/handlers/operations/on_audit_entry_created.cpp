@@ -19,33 +19,34 @@ std::string name_of_sender(const events::message_context& context)
 }
 
 // Returns "" for an audit event that its daemon may write.
-std::string audit_event_error(const events::audit_entry_created& e, const events::message_context& context)
+std::string audit_event_error(
+    const events::audit_entry_created& event, const events::message_context& context)
 {
     const auto* daemon = context.sender ? slices::owner_of_login(*context.sender) : nullptr;
     if (daemon == nullptr)
         daemon = slices::find_slice_by_source(context.envelope.source);
     if (daemon == nullptr)
         return "source: " + context.envelope.source + " is not a daemon";
-    if (!daemon->may_audit(e.action))
-        return "action: " + e.action + " is not among the `audits` of " + daemon->service;
-    const auto speaks = [&](const slices::slice& s) {
-        return s.service == e.via_daemon && s.acts_for != slices::represented::nobody;
+    if (!daemon->may_audit(event.action))
+        return "action: " + event.action + " is not among the `audits` of " + daemon->service;
+    const auto speaks = [&](const slices::slice& slice) {
+        return slice.service == event.via_daemon && slice.acts_for != slices::represented::nobody;
     };
-    if (e.via_daemon && std::none_of(slices::all().begin(), slices::all().end(), speaks))
-        return "via_daemon: " + *e.via_daemon + " is not a daemon that may act on behalf of users";
+    if (event.via_daemon && std::none_of(slices::all().begin(), slices::all().end(), speaks))
+        return "via_daemon: " + *event.via_daemon + " is not a daemon that may act on behalf of users";
     return {};
 }
 
 } // namespace
 
 async::task<events::verdict> on_audit_entry_created::operator()(
-    const events::audit_entry_created& e, events::message_context& context) const
+    const events::audit_entry_created& event, events::message_context& context) const
 {
-    if (auto error = audit_event_error(e, context); !error.empty())
+    if (auto error = audit_event_error(event, context); !error.empty())
         co_return events::verdict::dead_letter(std::move(error));
     const auto id = context.message_id();
     const auto daemon = name_of_sender(context);
-    co_await db_->transact([&](db::transaction& tx) { write_remote_audit(tx, id, e, daemon); });
+    co_await db_->transact([&](db::transaction& tx) { write_remote_audit(tx, id, event, daemon); });
     co_return events::verdict::ack();
 }
 

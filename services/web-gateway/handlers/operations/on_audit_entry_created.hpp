@@ -16,7 +16,7 @@ public:
     explicit on_audit_entry_created(db::pool& db) : db_(&db) {}
 
     async::task<events::verdict> operator()(
-        const events::audit_entry_created& e, events::message_context& context) const;
+        const events::audit_entry_created& event, events::message_context& context) const;
 
 private:
     db::pool* db_;

@@ -5,16 +5,17 @@
 
 namespace coursegate::web_gateway {
 
-std::string problem_summary(const texts::localizer& localizer, const staff_problem& f)
+std::string problem_summary(const texts::localizer& localizer, const staff_problem& problem)
 {
-    if (!f.user_id || f.kind->says_of_student.empty())
-        return translate(localizer, f.sentence());
-    return localizer.text(f.kind->says_of_student, {{"student", name_or_email(f.name, f.email)}});
+    if (!problem.user_id || problem.kind->says_of_student.empty())
+        return translate(localizer, problem.sentence());
+    return localizer.text(
+        problem.kind->says_of_student, {{"student", name_or_email(problem.name, problem.email)}});
 }
 
-std::string problem_page_path(const staff_problem& f)
+std::string problem_page_path(const staff_problem& problem)
 {
-    return f.user_id ? student_page_path(*f.user_id) : f.help_page_path();
+    return problem.user_id ? student_page_path(*problem.user_id) : problem.help_page_path();
 }
 
 } // namespace coursegate::web_gateway

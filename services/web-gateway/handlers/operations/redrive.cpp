@@ -58,10 +58,10 @@ async::task<std::set<std::string>> find_matching_people(gateway& app, student_sc
     const auto people =
         co_await app.db.transact([&](db::transaction& tx) { return search_students(tx, scope, wanted); });
     std::set<std::string> out{text}; // may be a Stepik id that has no account here
-    for (const auto& p : people) {
-        out.insert(base::to_string(p.user.id));
-        if (p.user.stepik_user_id)
-            out.insert(std::to_string(*p.user.stepik_user_id));
+    for (const auto& person : people) {
+        out.insert(base::to_string(person.user.id));
+        if (person.user.stepik_user_id)
+            out.insert(std::to_string(*person.user.stepik_user_id));
     }
     co_return out;
 }
@@ -69,28 +69,28 @@ async::task<std::set<std::string>> find_matching_people(gateway& app, student_sc
 base::uuid record_redrive(db::transaction& tx, const actor& by, const std::string& queue,
     const dead_letter_filter& which, const dead_letter_matches& found)
 {
-    redrive r;
-    r.id = base::new_uuid();
-    r.queue = queue;
-    r.actor = by.who;
+    redrive job;
+    job.id = base::new_uuid();
+    job.queue = queue;
+    job.actor = by.who;
     for (const auto& m : found.messages)
-        (m.is_done ? r.previously_processed : r.requeued_message_ids).push_back(m.message_id);
-    save_redrive(tx, r);
+        (m.is_done ? job.previously_processed : job.requeued_message_ids).push_back(m.message_id);
+    save_redrive(tx, job);
     auto after = selection_json(which, found);
-    after["redrive"] = base::to_string(r.id);
-    after["previously_processed"] = r.previously_processed.size();
+    after["redrive"] = base::to_string(job.id);
+    after["previously_processed"] = job.previously_processed.size();
     write_audit(tx, by, "messages.redrive", "queue/" + queue, nullptr, after);
-    return r.id;
+    return job.id;
 }
 
 async::task<void> execute_redrive(gateway& app, base::uuid id)
 {
-    const auto r =
+    const auto job =
         co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id).value(); });
-    if (!r.previously_processed.empty())
-        co_await app.dead_letters.drop(r.queue, r.previously_processed);
-    if (!r.requeued_message_ids.empty())
-        co_await app.dead_letters.redrive(r.queue, r.requeued_message_ids);
+    if (!job.previously_processed.empty())
+        co_await app.dead_letters.drop(job.queue, job.previously_processed);
+    if (!job.requeued_message_ids.empty())
+        co_await app.dead_letters.redrive(job.queue, job.requeued_message_ids);
 }
 
 async::task<void> discard_dead_letters(
@@ -102,36 +102,37 @@ async::task<void> discard_dead_letters(
     co_await app.dead_letters.drop(queue, message_ids_of(found.messages));
 }
 
-async::task<redrive_result> load_redrive_result(gateway& app, redrive r)
+async::task<redrive_result> load_redrive_result(gateway& app, redrive job)
 {
     std::set<std::string> handled;
-    co_await app.db.transact(
-        [&](db::transaction& tx) { handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids); });
+    co_await app.db.transact([&](db::transaction& tx) {
+        handled = handled_after_redrive(tx, job.queue, job.requeued_message_ids);
+    });
 
     dead_letter_filter rest;
-    for (const auto& id : r.requeued_message_ids)
+    for (const auto& id : job.requeued_message_ids)
         if (!handled.contains(id))
             rest.ids.insert(id);
-    rest.from = r.at;
+    rest.from = job.at;
     redrive_result out;
     // A scan of the queue blocks its reader, so let the reader begin first. While the reader goes through the messages
     // the queue looks empty, and nothing has failed again yet.
-    const bool has_begun = !handled.empty() || base::now() - r.at > redrive_start_delay;
+    const bool has_begun = !handled.empty() || base::now() - job.at > redrive_start_delay;
     const auto queues = co_await app.dead_letters.list();
     const bool any =
-        std::any_of(queues.begin(), queues.end(), [&](const auto& q) { return q.first == r.queue; });
+        std::any_of(queues.begin(), queues.end(), [&](const auto& q) { return q.first == job.queue; });
     if (has_begun && any && !rest.ids.empty()) {
-        auto found = co_await app.dead_letters.search(r.queue, rest);
+        auto found = co_await app.dead_letters.search(job.queue, rest);
         out.failed_again = std::move(found.messages);
     }
     for (const auto& m : out.failed_again)
         rest.ids.erase(m.message_id);
-    for (const auto& id : r.requeued_message_ids)
+    for (const auto& id : job.requeued_message_ids)
         if (handled.contains(id))
             out.done.push_back(id);
         else if (rest.ids.contains(id))
             out.pending.push_back(id);
-    out.requested = std::move(r);
+    out.requested = std::move(job);
     co_return out;
 }
 

@@ -42,6 +42,6 @@ struct redrive_result
     std::vector<std::string>
         pending; // back in their queue: waiting for a retry, or for a daemon that is down
 };
-async::task<redrive_result> load_redrive_result(gateway& app, redrive r);
+async::task<redrive_result> load_redrive_result(gateway& app, redrive job);
 
 } // namespace coursegate::web_gateway

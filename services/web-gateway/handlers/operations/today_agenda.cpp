@@ -52,17 +52,17 @@ std::string headline_of(const page_translator& tr, const daily_activity& today, 
     return tr.text(say("Today {what}"), {{"what", what}});
 }
 
-// When the earliest of a line's `n` rows began to wait, or when it is scheduled.
-std::string describe_earliest(const page_translator& tr, const agenda_item& first, std::int64_t n)
+// When the earliest of a line's `count` rows began to wait, or when it is scheduled.
+std::string describe_earliest(const page_translator& tr, const agenda_item& first, std::int64_t count)
 {
     // The database's clock may be slightly ahead.
     const bool is_upcoming = first.since > tr.now() + std::chrono::seconds(5);
     if (!is_upcoming && first.title.empty())
-        return n > 1 ? tr.text(say("Oldest: {when}"), {{"when", tr.time_ago(first.since)}})
-                     : tr.time_ago(first.since);
+        return count > 1 ? tr.text(say("Oldest: {when}"), {{"when", tr.time_ago(first.since)}})
+                         : tr.time_ago(first.since);
     const auto what = (first.title.empty() ? "" : first.title + " · ") +
                       tr.format_event_time(first.since, {first.time_zone, first.is_at_venue});
-    return is_upcoming && n > 1 ? tr.text(say("Up next: {what}"), {{"what", what}}) : what;
+    return is_upcoming && count > 1 ? tr.text(say("Up next: {what}"), {{"what", what}}) : what;
 }
 
 // Collects the lines for one reader, in the order of the calls.
@@ -77,23 +77,23 @@ struct agenda_writer
         auto all = list_staff_problems(tx, rights_of(who, right::students), max_problems_read);
         std::ranges::stable_partition(all, &staff_problem::is_critical);
         const site::contact_links contacts(tx, who, all, &staff_problem::user_id);
-        for (int shown = 0; const auto& f : all) {
+        for (int shown = 0; const auto& problem : all) {
             if (++shown > max_problems_listed) {
                 lines.push_back({"problem", tr.text(say("There are more problems")), "",
                     {{tr.text(say("Show all")), std::string(health_path)}}});
                 break;
             }
-            auto facts = f.course_title;
-            if (f.since)
+            auto facts = problem.course_title;
+            if (problem.since)
                 facts += (facts.empty() ? "" : " · ") +
-                         tr.text(say("Since {when}."), {{"when", tr.format_time(*f.since)}});
-            lines.push_back(
-                {"problem", problem_summary(tr, f), facts, {{tr.text(f.kind->link), f.help_page_path()}}});
-            if (const auto path = problem_message_path(f, who); !path.empty())
+                         tr.text(say("Since {when}."), {{"when", tr.format_time(*problem.since)}});
+            lines.push_back({"problem", problem_summary(tr, problem), facts,
+                {{tr.text(problem.kind->link), problem.help_page_path()}}});
+            if (const auto path = problem_message_path(problem, who); !path.empty())
                 lines.back().actions.push_back({tr.text(say("Message these students")), path});
-            lines.back().cause = translate(tr, f.explanation());
-            lines.back().advice = tr.text(f.kind->advice);
-            lines.back().alert = problem_alert(tr, f, who, contacts);
+            lines.back().cause = translate(tr, problem.explanation());
+            lines.back().advice = tr.text(problem.kind->advice);
+            lines.back().alert = problem_alert(tr, problem, who, contacts);
         }
     }
 
@@ -102,25 +102,25 @@ struct agenda_writer
     {
         const auto may = rights_of(who, line.needs);
         const agenda_item* oldest = nullptr;
-        std::int64_t n = 0;
+        std::int64_t count = 0;
         std::map<base::currency, std::int64_t> sums;
-        for (const auto& r : all) {
-            if (r.kind != line.kind || !r.is_visible_to(may, line.open_to == slices::audience::authors))
+        for (const auto& row : all) {
+            if (row.kind != line.kind || !row.is_visible_to(may, line.open_to == slices::audience::authors))
                 continue;
-            oldest = oldest != nullptr ? oldest : &r;
-            n += r.n;
-            if (const auto currency = base::parse_currency(r.currency))
-                sums[*currency] += r.amount;
+            oldest = oldest != nullptr ? oldest : &row;
+            count += row.n;
+            if (const auto currency = base::parse_currency(row.currency))
+                sums[*currency] += row.amount;
         }
         if (oldest == nullptr)
             return;
         std::string total;
         for (const auto& [currency, parts] : sums)
             total += (total.empty() ? "" : " + ") + base::format_money({parts, currency}, tr.language());
-        const auto facts = line.is_news ? std::string() : describe_earliest(tr, *oldest, n);
-        lines.push_back({line.kind, tr.plural(line.says.front(), line.says.back(), n, {{"total", total}}),
+        const auto facts = line.is_news ? std::string() : describe_earliest(tr, *oldest, count);
+        lines.push_back({line.kind, tr.plural(line.says.front(), line.says.back(), count, {{"total", total}}),
             facts, {{tr.text(line.link), oldest->path}}, line.is_news});
-        lines.back().count = n;
+        lines.back().count = count;
         lines.back().total = total;
         if (line.is_critical)
             lines.back().alert = {
@@ -158,20 +158,21 @@ struct agenda_writer
         if (stuck.people > 1)
             add_student_group(
                 "stuck", tr.plural(say("{n} student is stuck"), say("{n} students are stuck"), stuck.people));
-        for (const auto& s : stuck.last_seen) {
+        for (const auto& student : stuck.last_seen) {
             agenda_line one{"stuck_student",
                 tr.text(say("{student} has been stuck on “{lesson}” for a week: {passed} of {total} solved"),
-                    {{"student", name_or_email(s.name, s.email)}, {"lesson", s.lesson_title},
-                        {"passed", std::to_string(s.steps_passed)},
-                        {"total", std::to_string(s.steps_total)}}),
-                tr.text(say("Last seen on Stepik {when}"), {{"when", tr.time_ago(s.last_viewed)}}), {}};
-            one.contact = {name_or_email(s.name, s.email), student_page_path(s.user_id)};
+                    {{"student", name_or_email(student.name, student.email)},
+                        {"lesson", student.lesson_title}, {"passed", std::to_string(student.steps_passed)},
+                        {"total", std::to_string(student.steps_total)}}),
+                tr.text(say("Last seen on Stepik {when}"), {{"when", tr.time_ago(student.last_viewed)}}), {}};
+            one.contact = {name_or_email(student.name, student.email), student_page_path(student.user_id)};
             one.actions.push_back({tr.text(say("Help student")),
-                student_page_path(s.user_id) + "?course=" + std::to_string(s.course_id) +
-                    "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id)});
-            if (rights_of(who, right::students).can_edit(s.course_id))
+                student_page_path(student.user_id) + "?course=" + std::to_string(student.course_id) +
+                    "&lesson=" + std::to_string(student.lesson_id) + "#module-" +
+                    std::to_string(student.module_id)});
+            if (rights_of(who, right::students).can_edit(student.course_id))
                 one.actions.push_back({tr.text(say("Send a message")),
-                    "/admin/new-message?student=" + base::to_string(s.user_id)});
+                    "/admin/new-message?student=" + base::to_string(student.user_id)});
             lines.push_back(std::move(one));
         }
     }
@@ -210,10 +211,10 @@ struct agenda_writer
     void add_former_students(
         const std::vector<course>& courses, const std::map<std::int64_t, int>& people) const
     {
-        for (const auto& c : courses)
-            if (const auto found = people.find(c.id); found != people.end() && !c.archived_at)
-                lines.push_back({"former", unenrolled_summary(tr, found->second), c.title,
-                    {{tr.text(say("View list")), unenrolled_page_path(c.id)}}});
+        for (const auto& course : courses)
+            if (const auto found = people.find(course.id); found != people.end() && !course.archived_at)
+                lines.push_back({"former", unenrolled_summary(tr, found->second), course.title,
+                    {{tr.text(say("View list")), unenrolled_page_path(course.id)}}});
     }
 
     void add_expiring_access(db::transaction& tx, const std::vector<std::int64_t>& courses) const

@@ -86,20 +86,20 @@ nlohmann::json readiness_json(const page_translator& tr, const std::vector<fault
         {"is_checked", std::ranges::all_of(courses, &faults::course_readiness::is_ready)}};
 }
 
-nlohmann::json activity_json(const pages& p, const page_translator& tr, const today_view& m)
+nlohmann::json activity_json(const pages& renderer, const page_translator& tr, const today_view& view)
 {
-    const auto& today = m.agenda.today;
+    const auto& today = view.agenda.today;
     // Stepik may report a pass before the visit.
     nlohmann::json out{{"active", tr.number(std::max(today.studied, today.passed))},
-        {"enrolled", (m.enrolled.is_exact ? "" : "≈") + tr.number(m.enrolled.people)},
+        {"enrolled", (view.enrolled.is_exact ? "" : "≈") + tr.number(view.enrolled.people)},
         {"passed", tr.number(today.passes.back())}, {"yesterday", tr.number(today.passes.at(days_shown - 2))},
         {"in_month", tr.number(std::reduce(today.passes.begin(), today.passes.end()))}};
-    if (!m.latency.empty()) {
+    if (!view.latency.empty()) {
         const auto text = format_duration(
-            std::chrono::milliseconds(std::llround(m.latency.front().p50 * 1000)), p, tr.seen_by);
+            std::chrono::milliseconds(std::llround(view.latency.front().p50 * 1000)), renderer, tr.seen_by);
         const auto unit = text.find_last_of("0123456789") + 1;
         out["median"] = {{"number", text.substr(0, unit)}, {"unit", text.substr(unit)},
-            {"is_sample", m.latency.front().is_sample}};
+            {"is_sample", view.latency.front().is_sample}};
     }
     return out;
 }
@@ -112,8 +112,8 @@ nlohmann::json revenue_figure_json(
         sales != lines.end())
         return {{"total", sales->total}, {"path", sales->actions.front().page},
             {"orders", tr.plural(say("{n} order today"), say("{n} orders today"), sales->count)}};
-    const bool sells = std::ranges::any_of(slices::enabled_slices(), [](const slices::slice& s) {
-        return std::ranges::count(s.today_lines, revenue_line_kind, &slices::today_line::kind) > 0;
+    const bool sells = std::ranges::any_of(slices::enabled_slices(), [](const slices::slice& slice) {
+        return std::ranges::count(slice.today_lines, revenue_line_kind, &slices::today_line::kind) > 0;
     });
     if (!sells || !rights_of(who, right::owner).can_edit_any())
         return nullptr;
@@ -164,12 +164,12 @@ void add_agenda(nlohmann::json& data, const std::vector<agenda_line>& lines)
     data["warnings"] = site::alerts_json(std::move(warnings));
 }
 
-nlohmann::json recent_unlocks_json(const page_translator& tr, const today_view& m)
+nlohmann::json recent_unlocks_json(const page_translator& tr, const today_view& view)
 {
     auto out = nlohmann::json::array();
-    for (const auto& unlock : m.unlocks) {
-        const auto path = m.contacts.path(unlock.user_id);
-        const auto name = name_or_email(m.contacts.name(unlock.user_id), unlock.email);
+    for (const auto& unlock : view.unlocks) {
+        const auto path = view.contacts.path(unlock.user_id);
+        const auto name = name_or_email(view.contacts.name(unlock.user_id), unlock.email);
         out.push_back({{"grant_id", base::to_string(unlock.grant_id)}, {"student", name},
             {"initials", initials_of(name)}, {"path", path}, {"lesson", unlock.lesson_title},
             {"when", tr.time_ago(unlock.at)}, {"when_exactly", base::to_iso8601(unlock.at)},
@@ -200,22 +200,22 @@ nlohmann::json daily_passes_chart_json(
 class refresh_formatter final : public feed_formatter
 {
 public:
-    refresh_formatter(gateway& app, std::string token_hash) : g_(app), token_hash_(std::move(token_hash)) {}
+    refresh_formatter(gateway& app, std::string token_hash) : app_(app), token_hash_(std::move(token_hash)) {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>&) override
     {
-        const bool is_there = co_await g_.db.transact(
+        const bool is_there = co_await app_.db.transact(
             [&](db::transaction& tx) { return find_session(tx, token_hash_).has_value(); });
         if (!is_there)
             co_return std::nullopt;
-        http::sse_event e;
-        e.event = "changed";
-        e.data = "1";
-        co_return http::format_sse(e);
+        http::sse_event event;
+        event.event = "changed";
+        event.data = "1";
+        co_return http::format_sse(event);
     }
 
 private:
-    gateway& g_;
+    gateway& app_;
     std::string token_hash_;
 };
 
@@ -226,43 +226,43 @@ async::task<http::response> today_page(gateway& app, http::request& request, con
     query_reader(request).reject_unread_fields();
     const page_translator tr(app.pages, who);
     const site::report_period period(days_shown, tr.now(), tr.seen_by);
-    const auto m = co_await app.db.snapshot(
+    const auto view = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_today_view(tx, who, tr, period.bounds); });
 
     nlohmann::json data;
     data["date"] = tr.format_day(tr.now());
     const auto may = rights_of(who, right::owner);
     auto waiting = may.own; // an author's that are not connected yet
-    for (const auto& c : m.courses)
+    for (const auto& c : view.courses)
         waiting.erase(c.id);
     data["waiting"] = nlohmann::json::array();
     for (const auto id : waiting)
         data["waiting"].push_back({{"course_id", id}});
-    data["readiness"] = readiness_json(tr, m.readiness);
-    data["runs"] = !m.courses.empty();
-    data["starts"] = m.courses.empty() && waiting.empty();
-    for (const auto& s : m.steps) {
-        const auto c = std::find_if(
-            m.courses.begin(), m.courses.end(), [&](const course& one) { return one.id == s.course_id; });
-        const auto reading = m.sync_health.find(s.course_id);
-        if (!may.can_edit(s.course_id))
+    data["readiness"] = readiness_json(tr, view.readiness);
+    data["runs"] = !view.courses.empty();
+    data["starts"] = view.courses.empty() && waiting.empty();
+    for (const auto& step : view.steps) {
+        const auto step_course = std::find_if(view.courses.begin(), view.courses.end(),
+            [&](const course& one) { return one.id == step.course_id; });
+        const auto reading = view.sync_health.find(step.course_id);
+        if (!may.can_edit(step.course_id))
             continue;
-        data["first_steps"] = setup_checklist_json(
-            tr, app, *c, s, reading == m.sync_health.end() ? std::nullopt : std::optional(reading->second));
+        data["first_steps"] = setup_checklist_json(tr, app, *step_course, step,
+            reading == view.sync_health.end() ? std::nullopt : std::optional(reading->second));
         if (!data["first_steps"].is_null()) {
             data["first_steps"]["is_named"] = true;
             // Once videos unlock, the figures matter more than the remaining steps.
             data["first_steps"]["is_on_top"] =
-                m.unlocks.empty() || data["first_steps"]["has_critical_step"] == true;
+                view.unlocks.empty() || data["first_steps"]["has_critical_step"] == true;
             break; // show one course's checklist at a time
         }
     }
-    data["revenue"] = revenue_figure_json(tr, who, m.agenda.lines);
-    add_agenda(data, m.agenda.lines);
-    if (!m.agenda.courses.empty())
-        data["activity"] = activity_json(app.pages, tr, m);
-    data["unlocks"] = recent_unlocks_json(tr, m);
-    data["chart"] = daily_passes_chart_json(tr, m.agenda.today.passes, period);
+    data["revenue"] = revenue_figure_json(tr, who, view.agenda.lines);
+    add_agenda(data, view.agenda.lines);
+    if (!view.agenda.courses.empty())
+        data["activity"] = activity_json(app.pages, tr, view);
+    data["unlocks"] = recent_unlocks_json(tr, view);
+    data["chart"] = daily_passes_chart_json(tr, view.agenda.today.passes, period);
     co_return render_admin_page(app, who, "/admin", "today", std::move(data));
 }
 

@@ -19,26 +19,26 @@ std::int64_t to_milliseconds(double seconds)
     return std::max<std::int64_t>(0, std::llround(seconds * 1000));
 }
 
-std::string format_seconds(const pages& p, const page_translator& tr, double seconds)
+std::string format_seconds(const pages& renderer, const page_translator& tr, double seconds)
 {
-    return format_duration(std::chrono::milliseconds(to_milliseconds(seconds)), p, tr.seen_by);
+    return format_duration(std::chrono::milliseconds(to_milliseconds(seconds)), renderer, tr.seen_by);
 }
 
 site::chart_series latency_series(std::string name, site::chart_style style,
     const std::vector<latency_percentiles>& all, double latency_percentiles::* percentile)
 {
     site::chart_series out{std::move(name), style};
-    for (const auto& t : all)
-        if (t.bar >= 0) {
-            out.values.resize(static_cast<std::size_t>(t.bar));
-            out.values.emplace_back(to_milliseconds(t.*percentile));
+    for (const auto& latency : all)
+        if (latency.bar >= 0) {
+            out.values.resize(static_cast<std::size_t>(latency.bar));
+            out.values.emplace_back(to_milliseconds(latency.*percentile));
         }
     return out;
 }
 
 } // namespace
 
-nlohmann::json unlock_latency_json(const pages& p, const page_translator& tr,
+nlohmann::json unlock_latency_json(const pages& renderer, const page_translator& tr,
     const site::report_period& period, const std::vector<latency_percentiles>& all,
     const std::vector<latency_percentiles>& previous)
 {
@@ -47,10 +47,11 @@ nlohmann::json unlock_latency_json(const pages& p, const page_translator& tr,
         return out;
     const auto& whole = all.front();
     const auto add = [&](std::string_view title, double latency_percentiles::* percentile) {
-        out["metrics"].push_back(site::metric_json(tr.text(title), format_seconds(p, tr, whole.*percentile),
-            previous.empty()
-                ? ""
-                : site::previous_period_note(tr, format_seconds(p, tr, previous.front().*percentile))));
+        out["metrics"].push_back(
+            site::metric_json(tr.text(title), format_seconds(renderer, tr, whole.*percentile),
+                previous.empty() ? ""
+                                 : site::previous_period_note(
+                                       tr, format_seconds(renderer, tr, previous.front().*percentile))));
     };
     add(say("Median unlock time"), &latency_percentiles::p50);
     // With fewer videos, a percentile is only the slowest of them.
@@ -63,7 +64,7 @@ nlohmann::json unlock_latency_json(const pages& p, const page_translator& tr,
     out["is_sample"] = whole.is_sample;
 
     auto chart = site::period_chart(
-        tr, period, "latency", tr.text(say("Time to unlock a video")), site::duration_scale(p, tr));
+        tr, period, "latency", tr.text(say("Time to unlock a video")), site::duration_scale(renderer, tr));
     chart.series = {
         latency_series(tr.text(say("Median")), site::chart_style::bars, all, &latency_percentiles::p50),
         latency_series(
@@ -75,9 +76,9 @@ nlohmann::json unlock_latency_json(const pages& p, const page_translator& tr,
 }
 
 nlohmann::json todays_unlock_latency_json(
-    const pages& p, const page_translator& tr, const std::vector<latency_percentiles>& all)
+    const pages& renderer, const page_translator& tr, const std::vector<latency_percentiles>& all)
 {
-    return unlock_latency_json(p, tr, site::report_period(1, base::now(), tr.seen_by), all, {});
+    return unlock_latency_json(renderer, tr, site::report_period(1, base::now(), tr.seen_by), all, {});
 }
 
 async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
@@ -102,11 +103,11 @@ async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
     nlohmann::json out;
     out["today"] = shape(found.empty() ? latency_percentiles() : found.front());
     out["hours"] = nlohmann::json::array();
-    for (const auto& t : found) {
-        if (t.bar < 0)
+    for (const auto& latency : found) {
+        if (latency.bar < 0)
             continue;
-        auto one = shape(t);
-        one["from"] = base::to_iso8601(hours[static_cast<std::size_t>(t.bar)]);
+        auto one = shape(latency);
+        one["from"] = base::to_iso8601(hours[static_cast<std::size_t>(latency.bar)]);
         out["hours"].push_back(std::move(one));
     }
     co_return http::response::json(200, out);

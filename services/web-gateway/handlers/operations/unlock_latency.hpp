@@ -13,12 +13,12 @@
 namespace coursegate::web_gateway {
 
 // For templates/unlock_latency.part.html. `previous` may be empty.
-nlohmann::json unlock_latency_json(const pages& p, const site::page_translator& tr,
+nlohmann::json unlock_latency_json(const pages& renderer, const site::page_translator& tr,
     const site::report_period& period, const std::vector<latency_percentiles>& all,
     const std::vector<latency_percentiles>& previous);
 // The same for the bounds of hours_of_today(), without a comparison.
 nlohmann::json todays_unlock_latency_json(
-    const pages& p, const site::page_translator& tr, const std::vector<latency_percentiles>& all);
+    const pages& renderer, const site::page_translator& tr, const std::vector<latency_percentiles>& all);
 
 // GET /v1/grants/latency
 async::task<http::response> unlock_latency_route(gateway& app, api_call& call);

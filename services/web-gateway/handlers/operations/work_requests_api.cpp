@@ -27,12 +27,12 @@ nlohmann::json accepted_json(const base::uuid& request_id)
     return out;
 }
 
-void require_lesson(db::transaction& tx, const course& c, std::int64_t lesson_id)
+void require_lesson(db::transaction& tx, const course& course, std::int64_t lesson_id)
 {
-    const auto media = load_media_catalog(tx, c);
-    require_structure(tx, media, c, "course");
-    const auto found = std::find_if(
-        media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
+    const auto media = load_media_catalog(tx, course);
+    require_structure(tx, media, course, "course");
+    const auto found = std::find_if(media.structure.begin(), media.structure.end(),
+        [&](const lesson& lesson) { return lesson.id == lesson_id; });
     if (found == media.structure.end())
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "The course has no lesson " + std::to_string(lesson_id) + ".", "lesson");
@@ -60,29 +60,29 @@ async::task<http::response> handle_lesson_request(gateway& app, api_call& call, 
     });
 }
 
-void describe_grant_request(db::transaction& tx, const work_request& o, nlohmann::json& out)
+void describe_grant_request(db::transaction& tx, const work_request& request, nlohmann::json& out)
 {
-    const bool is_about_buyer = o.kind == "devices" || o.kind == "takeover";
-    const auto found =
-        is_about_buyer ? find_buyer_request(tx, o.request_id) : find_grant_request(tx, o.request_id);
+    const bool is_about_buyer = request.kind == "devices" || request.kind == "takeover";
+    const auto found = is_about_buyer ? find_buyer_request(tx, request.request_id)
+                                      : find_grant_request(tx, request.request_id);
     const auto progress = found.value_or(request_progress{});
     out["state"] = json_of(progress.state);
     out["detail"] = json_of(progress.detail);
     out["finished_at"] = is_finished(progress.state) ? json_of(progress.at) : nlohmann::json();
 }
 
-void describe_sync(db::transaction& tx, const work_request& o, nlohmann::json& out)
+void describe_sync(db::transaction& tx, const work_request& request, nlohmann::json& out)
 {
-    const auto sync = find_sync_request(tx, o.request_id);
+    const auto sync = find_sync_request(tx, request.request_id);
     out["state"] = json_of(sync && sync->finished_at ? request_state::done : request_state::pending);
     out["outcome"] = sync ? json_of(sync->outcome) : nlohmann::json();
     out["detail"] = sync ? json_of(sync->detail) : nlohmann::json();
     out["finished_at"] = sync ? json_of(sync->finished_at) : nlohmann::json();
 }
 
-void describe_audit(db::transaction& tx, const work_request& o, nlohmann::json& out)
+void describe_audit(db::transaction& tx, const work_request& request, nlohmann::json& out)
 {
-    const auto audit = find_audit_request(tx, o.request_id);
+    const auto audit = find_audit_request(tx, request.request_id);
     out["state"] = json_of(!audit               ? request_state::pending
                            : audit->finished_at ? request_state::done
                                                 : request_state::running);
@@ -192,11 +192,11 @@ async::task<http::response> list_audits_route(gateway& app, api_call& call)
         require_course(tx, course_id, "course_id");
         return list_boomstream_audits(tx, course_id, skip, limit + 1);
     });
-    const auto shape = [](const boomstream_audit& a) {
-        auto out = json_of(a);
-        out["state"] = json_of(a.state);
-        out["finished_at"] = json_of(a.finished_at);
-        out["detail"] = json_of(a.detail);
+    const auto shape = [](const boomstream_audit& audit) {
+        auto out = json_of(audit);
+        out["state"] = json_of(audit.state);
+        out["finished_at"] = json_of(audit.finished_at);
+        out["detail"] = json_of(audit.detail);
         return out;
     };
     const auto cursor = [&](const boomstream_audit&) { return std::to_string(skip + limit); };
@@ -207,17 +207,17 @@ async::task<http::response> get_request_route(gateway& app, api_call& call)
 {
     const auto id = path_uuid(call.request, "request_id");
     const auto out = co_await app.db.transact([&](db::transaction& tx) {
-        const auto o = find_request(tx, id);
-        if (!o || !call.staff.rights.can_view(o->course_id))
+        const auto work = find_request(tx, id);
+        if (!work || !call.staff.rights.can_view(work->course_id))
             throw request_error(
                 error_kind::not_found, slug::request_not_found, "Request not found.", "request_id");
-        auto result = json_of(*o);
-        if (o->kind == "sync")
-            describe_sync(tx, *o, result);
-        else if (o->kind == "audit")
-            describe_audit(tx, *o, result);
+        auto result = json_of(*work);
+        if (work->kind == "sync")
+            describe_sync(tx, *work, result);
+        else if (work->kind == "audit")
+            describe_audit(tx, *work, result);
         else
-            describe_grant_request(tx, *o, result);
+            describe_grant_request(tx, *work, result);
         return result;
     });
     co_return http::response::json(200, out);

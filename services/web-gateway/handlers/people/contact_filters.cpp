@@ -19,7 +19,7 @@ std::string contact_list_path(const contact_filter& filter)
 }
 
 nlohmann::json usual_filter_chips(
-    const texts::localizer& tr, const contact_filter& now, const segment_counts& n)
+    const texts::localizer& tr, const contact_filter& now, const segment_counts& counts)
 {
     auto out = nlohmann::json::array();
     const auto add = [&](std::string_view title, const contact_filter& one, std::optional<int> count) {
@@ -40,9 +40,9 @@ nlohmann::json usual_filter_chips(
     };
     add(say("All"), {}, {});
     add(say("Students"), of_kind("students"), {});
-    add(say("Stuck"), of_kind("stuck"), n.stuck);
-    add(say("Inactive"), of_kind("away"), n.away);
-    add(say("No account"), {{}, {}, true}, n.without_account);
+    add(say("Stuck"), of_kind("stuck"), counts.stuck);
+    add(say("Inactive"), of_kind("away"), counts.away);
+    add(say("No account"), {{}, {}, true}, counts.without_account);
     return out;
 }
 

@@ -140,13 +140,13 @@ async::task<http::response> course_closure_form(gateway& app, http::request& req
     closure_input sent;
     bool reopens = false;
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request, form::signed_in_limits);
-        sent.reason = f.text_or("reason", "");
-        sent.message_to_student = f.text_or("message_to_student", "");
-        reopens = site::validate_one_of(f.text("what"), "what", {"close", "reopen"}) == "reopen";
-        auto by = actor_with_reason(who, request, f);
-        by.message_to_student = note_for_student(f);
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request, form::signed_in_limits);
+        sent.reason = submitted.text_or("reason", "");
+        sent.message_to_student = submitted.text_or("message_to_student", "");
+        reopens = site::validate_one_of(submitted.text("what"), "what", {"close", "reopen"}) == "reopen";
+        auto by = actor_with_reason(who, request, submitted);
+        by.message_to_student = note_for_student(submitted);
+        submitted.reject_unread_fields();
         co_await app.db.transact([&](db::transaction& tx) {
             (reopens ? reopen_course : close_course)(tx, staff_member_of(who), by, id, course_id);
         });

@@ -51,15 +51,15 @@ async::task<http::response> former_students_page(gateway& app, http::request& re
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    course c;
+    course course;
     nlohmann::json actions;
     const auto all = co_await app.db.snapshot([&](db::transaction& tx) {
-        c = require_course(tx, id, "course");
+        course = require_course(tx, id, "course");
         actions = site::audience_actions(tx, who, "former", id);
         return list_former_students(tx, id);
     });
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, c, "left", who);
+    auto data = course_header_json(app, course, "left", who);
     if (request.query.get("done"))
         data["done"] = tr.text(say("Their videos are being locked."));
     data["audience_actions"] = actions;
@@ -93,11 +93,11 @@ async::task<http::response> revoke_former_students_form(
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request, form::signed_in_limits);
-    const auto call = form_idempotency_key(who, request, f);
-    const auto people = parse_user_ids(f.text("people"));
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    const auto call = form_idempotency_key(who, request, submitted);
+    const auto people = parse_user_ids(submitted.text("people"));
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, app.keys, call, [&] {
             if (const auto what = unlocked_lessons_of(list_former_students(tx, id), people); !what.empty())

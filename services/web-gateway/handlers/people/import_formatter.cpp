@@ -32,26 +32,26 @@ std::string import_page_path(const base::uuid& id)
     return "/admin/students/imports/" + base::to_string(id);
 }
 
-std::string import_formatter::format_row_count(std::int64_t n) const
+std::string import_formatter::format_row_count(std::int64_t count) const
 {
-    return plural(say("{n} row"), say("{n} rows"), n);
+    return plural(say("{n} row"), say("{n} rows"), count);
 }
 
-std::string import_formatter::format_row_error(const row_error& f) const
+std::string import_formatter::format_row_error(const row_error& error) const
 {
-    if (f.column == "line")
+    if (error.column == "line")
         return text(say("This row has more cells than there are columns. A cell may contain the delimiter."));
-    if (f.reason == duplicate_in_file)
+    if (error.reason == duplicate_in_file)
         return text(say("{field}: duplicate of another row."),
-            {{"field", field_label(pages_, language(), f.column)}});
-    return f.detail.empty() ? form_error_text(pages_, language(), f.reason, f.column)
-                            : translate_error(pages_, language(), f.detail);
+            {{"field", field_label(pages_, language(), error.column)}});
+    return error.detail.empty() ? form_error_text(pages_, language(), error.reason, error.column)
+                                : translate_error(pages_, language(), error.detail);
 }
 
-std::string import_formatter::format_row_note(const import_row& r) const
+std::string import_formatter::format_row_note(const import_row& row) const
 {
-    auto first = *r.error;
-    if (r.outcome == import_outcome::refused)
+    auto first = *row.error;
+    if (row.outcome == import_outcome::refused)
         return format_row_error(first);
     if (first.column == "line")
         return format_row_error(first) + " " + text(say("Only the email address is imported."));
@@ -68,9 +68,9 @@ std::string import_formatter::format_row_note(const import_row& r) const
            format_row_error(first);
 }
 
-std::string import_formatter::format_outcome(const import_row& r) const
+std::string import_formatter::format_outcome(const import_row& row) const
 {
-    switch (r.outcome) {
+    switch (row.outcome) {
     case import_outcome::new_:
         return text(say("New student"));
     case import_outcome::created:
@@ -87,9 +87,9 @@ std::string import_formatter::format_outcome(const import_row& r) const
     return text(say("Row skipped"));
 }
 
-std::string import_formatter::format_table_error(const input::table_error& f) const
+std::string import_formatter::format_table_error(const input::table_error& error) const
 {
-    return translate_error(pages_, language(), f.message());
+    return translate_error(pages_, language(), error.message());
 }
 
 std::string import_formatter::format_stepik_status(std::optional<stepik_link_status> status) const
@@ -130,19 +130,19 @@ std::string import_formatter::delimiter_name(const std::string& mark) const
                           : mark;
 }
 
-nlohmann::json import_formatter::summary_json(const import_view& i) const
+nlohmann::json import_formatter::summary_json(const import_view& upload) const
 {
-    return {{"path", import_page_path(i.import_id)},
-        {"file", i.file_name.empty() ? text(say("Pasted table")) : i.file_name},
-        {"when", time_ago(i.created_at)}, {"rows", format_row_count(i.total)},
-        {"state", text(state_label(i.state))}};
+    return {{"path", import_page_path(upload.import_id)},
+        {"file", upload.file_name.empty() ? text(say("Pasted table")) : upload.file_name},
+        {"when", time_ago(upload.created_at)}, {"rows", format_row_count(upload.total)},
+        {"state", text(state_label(upload.state))}};
 }
 
 // "Phone, Last name"
-std::string import_formatter::format_filled_fields(const import_row& r) const
+std::string import_formatter::format_filled_fields(const import_row& row) const
 {
     std::string out;
-    for (const auto& field : r.fills)
+    for (const auto& field : row.fills)
         out += (out.empty() ? "" : ", ") + field_label(pages_, language(), field);
     return out;
 }
@@ -150,15 +150,15 @@ std::string import_formatter::format_filled_fields(const import_row& r) const
 nlohmann::json import_formatter::rows_json(const std::vector<import_row>& list) const
 {
     auto out = nlohmann::json::array();
-    for (const auto& r : list) {
-        auto reason = r.outcome == import_outcome::fills ? format_filled_fields(r) : std::string();
-        if (r.error)
-            reason += (reason.empty() ? "" : ". ") + format_row_note(r);
-        out.push_back({{"line", r.line}, {"email", r.email},
-            {"student", r.first_name + (r.last_name.empty() ? "" : " ") + r.last_name},
-            {"reason", reason.empty() ? format_stepik_status(r.link_status) : reason}});
-        if (r.user_id)
-            out.back()["student_path"] = student_page_path(*r.user_id);
+    for (const auto& row : list) {
+        auto reason = row.outcome == import_outcome::fills ? format_filled_fields(row) : std::string();
+        if (row.error)
+            reason += (reason.empty() ? "" : ". ") + format_row_note(row);
+        out.push_back({{"line", row.line}, {"email", row.email},
+            {"student", row.first_name + (row.last_name.empty() ? "" : " ") + row.last_name},
+            {"reason", reason.empty() ? format_stepik_status(row.link_status) : reason}});
+        if (row.user_id)
+            out.back()["student_path"] = student_page_path(*row.user_id);
     }
     return out;
 }

@@ -37,11 +37,12 @@ std::vector<affected_lesson> load_affected_lessons(
             for_each_lesson(view, c,
                 [&](const visible_lesson& lesson) { states.emplace(lesson.trail.lesson.id, lesson.seen); });
     std::vector<affected_lesson> out;
-    for (const auto& l : load_course_lessons(tx, course.id)) {
-        if (params.all ? l.is_removed : !params.lessons.contains(l.id))
+    for (const auto& lesson : load_course_lessons(tx, course.id)) {
+        if (params.all ? lesson.is_removed : !params.lessons.contains(lesson.id))
             continue;
-        const auto found = states.find(l.id);
-        out.push_back({l.id, l.name(), found == states.end() ? display_state::locked : found->second});
+        const auto found = states.find(lesson.id);
+        out.push_back(
+            {lesson.id, lesson.name(), found == states.end() ? display_state::locked : found->second});
     }
     if (out.empty() || (!params.all && out.size() != params.lessons.size()))
         throw request_error(error_kind::not_found, slug::lesson_not_found,

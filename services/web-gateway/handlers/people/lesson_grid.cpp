@@ -67,7 +67,7 @@ public:
             add_line(say("Lesson passed"), tr_.format_time(*progress->latest_passed_at));
         add_grants(trail);
         const auto seconds = std::accumulate(trail.media.begin(), trail.media.end(), 0,
-            [](int sum, const media_part& m) { return sum + m.seconds.value_or(0); });
+            [](int sum, const media_part& video) { return sum + video.seconds.value_or(0); });
         if (!trail.watching.empty()) {
             const auto video = make_video_view(trail, true);
             add_line(say("Time watched"),
@@ -97,11 +97,12 @@ private:
     {
         std::optional<base::time_point> opened;
         std::string refused;
-        for (const auto& g : trail.grants) {
-            if (g.confirmed_at && (!opened || *g.confirmed_at > *opened))
-                opened = g.confirmed_at;
-            if (g.state != grant_state::confirmed && g.state != grant_state::revoked && g.provider_reason)
-                refused = *g.provider_reason;
+        for (const auto& grant : trail.grants) {
+            if (grant.confirmed_at && (!opened || *grant.confirmed_at > *opened))
+                opened = grant.confirmed_at;
+            if (grant.state != grant_state::confirmed && grant.state != grant_state::revoked &&
+                grant.provider_reason)
+                refused = *grant.provider_reason;
         }
         if (opened)
             add_line(say("Video unlocked on"), tr_.format_time(*opened));
@@ -141,32 +142,34 @@ std::optional<selected_lesson> load_selected_lesson(const student_snapshot& snap
     const std::optional<std::int64_t>& course_id, const std::optional<std::int64_t>& lesson_id)
 {
     std::optional<selected_lesson> out;
-    for (const auto& c : snapshot.courses) {
-        if (course_id && c.course.id != *course_id)
+    for (const auto& enrolled_course : snapshot.courses) {
+        if (course_id && enrolled_course.course.id != *course_id)
             continue;
-        for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+        for_each_lesson(snapshot, enrolled_course, [&](const visible_lesson& lesson) {
             if (!out &&
                 (lesson_id ? lesson.trail.lesson.id == *lesson_id : lesson.seen != display_state::open))
-                out = selected_lesson{c.course.id, lesson.trail.lesson.id, lesson.trail.progress};
+                out =
+                    selected_lesson{enrolled_course.course.id, lesson.trail.lesson.id, lesson.trail.progress};
         });
     }
     return out;
 }
 
 nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapshot& snapshot,
-    const student_course& c, const manual_decisions_by_lesson& decisions,
+    const student_course& enrolled_course, const manual_decisions_by_lesson& decisions,
     const std::optional<selected_lesson>& explained)
 {
     nlohmann::json out;
-    out["course_id"] = c.course.id;
-    out["course_title"] = c.course.name();
-    out["closed_on"] = c.closure ? tr.format_day(c.closure->closed_at) : std::string();
+    out["course_id"] = enrolled_course.course.id;
+    out["course_title"] = enrolled_course.course.name();
+    out["closed_on"] =
+        enrolled_course.closure ? tr.format_day(enrolled_course.closure->closed_at) : std::string();
     out["modules"] = nlohmann::json::array();
     out["lessons"] = nlohmann::json::array();
     std::int64_t module = 0;
     courses::progress_count progress;
     std::array<bool, cell_styles.size()> seen{};
-    for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+    for_each_lesson(snapshot, enrolled_course, [&](const visible_lesson& lesson) {
         const auto& about = lesson.trail.lesson;
         if (out["modules"].empty() || about.module_id != module) {
             module = about.module_id;
@@ -177,8 +180,8 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         for (std::size_t i = 0; i < cell_styles.size(); ++i)
             seen[i] = seen[i] || cell_styles[i].name == kind.name;
         const auto word = tr.text(kind.label);
-        const bool is_explained =
-            explained && explained->course_id == c.course.id && explained->lesson_id == about.id;
+        const bool is_explained = explained && explained->course_id == enrolled_course.course.id &&
+                                  explained->lesson_id == about.id;
         auto& in = out["modules"].back();
         nlohmann::json square;
         square["lesson_id"] = about.id;
@@ -207,8 +210,8 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     if (progress.passable > 0)
         out["pace"] = {{"passed", progress.passed}, {"lessons", progress.passable},
             {"count", progress.short_count_text(tr)}};
-    if (c.enrollment)
-        out["seen"] = format_last_seen(tr, c.enrollment->last_viewed);
+    if (enrolled_course.enrollment)
+        out["seen"] = format_last_seen(tr, enrolled_course.enrollment->last_viewed);
     out["legend"] = nlohmann::json::array();
     for (std::size_t i = 0; i < cell_styles.size(); ++i)
         if (seen[i])

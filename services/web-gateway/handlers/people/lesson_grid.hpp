@@ -32,7 +32,7 @@ std::optional<selected_lesson> load_selected_lesson(const student_snapshot& snap
 
 // A course as student.html shows it.
 nlohmann::json lesson_grid_json(const site::page_translator& tr, const student_snapshot& snapshot,
-    const student_course& c, const manual_decisions_by_lesson& decisions,
+    const student_course& enrolled_course, const manual_decisions_by_lesson& decisions,
     const std::optional<selected_lesson>& explained);
 
 } // namespace coursegate::web_gateway

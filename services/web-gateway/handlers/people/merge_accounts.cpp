@@ -82,9 +82,9 @@ std::string merge_error_message(const gateway& app, const visitor& who, const re
 }
 
 // Empty for 0, so that the page shows no line for it.
-std::string format_nonzero_count(std::size_t n)
+std::string format_nonzero_count(std::size_t count)
 {
-    return n == 0 ? std::string() : std::to_string(n);
+    return count == 0 ? std::string() : std::to_string(count);
 }
 
 merge_authority authority_of(const staff_rights& rights)
@@ -144,11 +144,11 @@ async::task<http::response> merge_page(gateway& app, http::request& request, con
 async::task<http::response> merge_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto sent = form_idempotency_key(who, request, f);
-    const auto from = f.text("from");
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto sent = form_idempotency_key(who, request, submitted);
+    const auto from = submitted.text("from");
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, app.keys, sent, [&] {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);

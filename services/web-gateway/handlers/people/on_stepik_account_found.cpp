@@ -7,20 +7,21 @@
 namespace coursegate::web_gateway {
 
 async::task<events::verdict> on_stepik_account_found::operator()(
-    const events::stepik_account_found& e, events::message_context& context) const
+    const events::stepik_account_found& event, events::message_context& context) const
 {
     const auto outcome =
-        co_await db_->transact([&e](db::transaction& tx) { return apply_stepik_match(tx, e); });
+        co_await db_->transact([&event](db::transaction& tx) { return apply_stepik_match(tx, event); });
     if (outcome == "unwritten") {
         metrics::get_counter("coursegate_unrecorded_email_matches_total",
             "Email match events with no corresponding record in stepik-sync")
             .increment();
         context.log.warning("account not linked: stepik-sync has no record of the match",
-            {{"user_id", base::to_string(e.user_id)}, {"course_id", e.course_id}});
+            {{"user_id", base::to_string(event.user_id)}, {"course_id", event.course_id}});
     }
     else if (!outcome.empty())
         context.log.info("account matched to a Stepik user by email",
-            {{"user_id", base::to_string(e.user_id)}, {"course_id", e.course_id}, {"outcome", outcome}});
+            {{"user_id", base::to_string(event.user_id)}, {"course_id", event.course_id},
+                {"outcome", outcome}});
     co_return events::verdict::ack();
 }
 

@@ -16,7 +16,7 @@ public:
     explicit on_stepik_account_found(db::pool& db) : db_(&db) {}
 
     async::task<events::verdict> operator()(
-        const events::stepik_account_found& e, events::message_context& context) const;
+        const events::stepik_account_found& event, events::message_context& context) const;
 
 private:
     db::pool* db_;

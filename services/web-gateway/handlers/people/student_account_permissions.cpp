@@ -16,14 +16,14 @@ namespace coursegate::web_gateway {
 namespace {
 
 // A manual grant outweighs neither a closure nor the end of access, so it would report an effect that it cannot have.
-void require_access(
-    db::transaction& tx, const base::uuid& user_id, const course& c, const std::vector<user_lesson>& what)
+void require_access(db::transaction& tx, const base::uuid& user_id, const course& course,
+    const std::vector<user_lesson>& what)
 {
     courses::student_course student;
-    student.course = c;
+    student.course = course;
     auto facts = courses::load_student_facts(tx, user_id, false);
     if (const auto found =
-            std::ranges::find(facts->courses, c.id, [](const auto& one) { return one.course.id; });
+            std::ranges::find(facts->courses, course.id, [](const auto& one) { return one.course.id; });
         found != facts->courses.end())
         student = std::move(*found);
     if (student.closure)

@@ -25,19 +25,20 @@ struct entitlement_group
     std::optional<base::time_point> until{};
     bool is_whole_course = false;
 
-    bool operator<(const entitlement_group& o) const
+    bool operator<(const entitlement_group& other) const
     {
-        return std::tie(cause, until, is_whole_course) < std::tie(o.cause, o.until, o.is_whole_course);
+        return std::tie(cause, until, is_whole_course) <
+               std::tie(other.cause, other.until, other.is_whole_course);
     }
 };
 
 // The entitlements that the student's own end does not cut short, or all without such an end; with the number of
 // lessons of each.
-std::map<entitlement_group, int> entitlements_past_expiry(const courses::student_course& c)
+std::map<entitlement_group, int> entitlements_past_expiry(const courses::student_course& enrolled_course)
 {
     std::map<entitlement_group, int> out;
-    for (const auto& e : c.entitlements)
-        if (!c.own_end || !e.until || *e.until > *c.own_end)
+    for (const auto& e : enrolled_course.entitlements)
+        if (!enrolled_course.own_end || !e.until || *e.until > *enrolled_course.own_end)
             ++out[{e.cause, e.until, e.lesson_id == 0}];
     return out;
 }
@@ -55,26 +56,29 @@ std::string describe_entitlement(const site::page_translator& tr, const entitlem
 }
 
 // Purchases and gifts keep their own dates.
-std::int64_t count_expiring_lessons(const courses::student_course& c)
+std::int64_t count_expiring_lessons(const courses::student_course& enrolled_course)
 {
-    return std::ranges::count_if(c.lessons, [](const auto& lesson) {
+    return std::ranges::count_if(enrolled_course.lessons, [](const auto& lesson) {
         return std::ranges::any_of(lesson.grants, [](const courses::trail_grant& g) {
             return g.state == courses::grant_state::confirmed && g.entitled_by.empty() && !g.is_revoked;
         });
     });
 }
 
-std::string format_expiry_date(const courses::student_course& c, const reader& who)
+std::string format_expiry_date(const courses::student_course& enrolled_course, const reader& who)
 {
-    return c.own_end ? site::format_iso_date(texts::within_last_day(*c.own_end), who) : std::string();
+    return enrolled_course.own_end
+               ? site::format_iso_date(texts::within_last_day(*enrolled_course.own_end), who)
+               : std::string();
 }
 
-nlohmann::json expiry_api_json(const courses::student_course& c)
+nlohmann::json expiry_api_json(const courses::student_course& enrolled_course)
 {
-    nlohmann::json out{{"course_id", c.course.id}, {"access_until", site::json_of(c.own_end)},
-        {"course_access_until", site::json_of(c.course.access_until)},
+    nlohmann::json out{{"course_id", enrolled_course.course.id},
+        {"access_until", site::json_of(enrolled_course.own_end)},
+        {"course_access_until", site::json_of(enrolled_course.course.access_until)},
         {"stays_open", nlohmann::json::array()}};
-    for (const auto& [held, lessons] : entitlements_past_expiry(c))
+    for (const auto& [held, lessons] : entitlements_past_expiry(enrolled_course))
         out["stays_open"].push_back({{"cause", held.cause}, {"until", site::json_of(held.until)},
             {"lessons", held.is_whole_course ? nlohmann::json() : nlohmann::json(lessons)}});
     return out;
@@ -82,23 +86,25 @@ nlohmann::json expiry_api_json(const courses::student_course& c)
 
 } // namespace
 
-nlohmann::json student_expiry_json(
-    const site::page_translator& tr, const courses::student_course& c, const student_expiry_input& refused)
+nlohmann::json student_expiry_json(const site::page_translator& tr,
+    const courses::student_course& enrolled_course, const student_expiry_input& refused)
 {
-    const bool is_refused = refused.course_id == c.course.id;
+    const bool is_refused = refused.course_id == enrolled_course.course.id;
     nlohmann::json out;
     out["is_refused"] = is_refused;
-    out["last_day"] = is_refused ? refused.last_day : format_expiry_date(c, tr.seen_by);
+    out["last_day"] = is_refused ? refused.last_day : format_expiry_date(enrolled_course, tr.seen_by);
     out["end_reason"] = is_refused ? refused.reason : std::string();
-    out["own_end"] = c.own_end ? tr.format_last_day(*c.own_end) : std::string();
-    out["course_end"] = c.course.access_until ? tr.format_last_day(*c.course.access_until) : std::string();
-    out["own_expiry_text"] =
-        tr.text(entitlements_past_expiry(c).empty() ? say("access until {date}")
-                                                    : say("access until {date}, except purchases and gifts"),
-            {{"date", out["own_end"].get<std::string>()}});
-    out["expiring_lessons"] = tr.number(count_expiring_lessons(c));
+    out["own_end"] = enrolled_course.own_end ? tr.format_last_day(*enrolled_course.own_end) : std::string();
+    out["course_end"] = enrolled_course.course.access_until
+                            ? tr.format_last_day(*enrolled_course.course.access_until)
+                            : std::string();
+    out["own_expiry_text"] = tr.text(entitlements_past_expiry(enrolled_course).empty()
+                                         ? say("access until {date}")
+                                         : say("access until {date}, except purchases and gifts"),
+        {{"date", out["own_end"].get<std::string>()}});
+    out["expiring_lessons"] = tr.number(count_expiring_lessons(enrolled_course));
     out["outlasting"] = nlohmann::json::array();
-    for (const auto& [held, lessons] : entitlements_past_expiry(c))
+    for (const auto& [held, lessons] : entitlements_past_expiry(enrolled_course))
         out["outlasting"].push_back({{"sentence", describe_entitlement(tr, held, lessons)}});
     return out;
 }
@@ -107,13 +113,13 @@ async::task<void> submit_student_expiry(
     gateway& app, http::request& request, const visitor& who, student_expiry_input& sent)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    sent.course_id = f.id("course");
-    sent.last_day = f.text("access_until");
-    sent.reason = f.text_or("reason", "");
-    const bool removes = f.text("what") == "remove";
-    const auto by = actor_with_reason(who, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    sent.course_id = submitted.id("course");
+    sent.last_day = submitted.text("access_until");
+    sent.reason = submitted.text_or("reason", "");
+    const bool removes = submitted.text("what") == "remove";
+    const auto by = actor_with_reason(who, request, submitted);
+    submitted.reject_unread_fields();
     const auto day = site::parse_day_range(sent.last_day, reader_of(who));
     if (!removes && !day)
         throw invalid("access_until", input::error_message{std::string(say("Select an end date.")), {}});

@@ -22,8 +22,8 @@ struct student_expiry_input
 };
 
 // The data of that template. The form of the rejected submission's course is expanded and refilled.
-nlohmann::json student_expiry_json(
-    const site::page_translator& tr, const courses::student_course& c, const student_expiry_input& refused);
+nlohmann::json student_expiry_json(const site::page_translator& tr,
+    const courses::student_course& enrolled_course, const student_expiry_input& refused);
 
 // Reads the form into `sent`, and carries it out in one transaction. Throws `request_error`.
 async::task<void> submit_student_expiry(

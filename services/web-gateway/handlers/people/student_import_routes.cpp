@@ -71,13 +71,13 @@ struct upload
 upload read_upload(const http::request& request, const visitor& who)
 {
     const auto type = request.headers.get("Content-Type").value_or("");
-    const auto f = multipart::parse(type, request.body);
+    const auto submitted = multipart::parse(type, request.body);
     upload out;
-    auto text = f.content("file");
+    auto text = submitted.content("file");
     if (!text.empty())
-        out.file_name = f.file_name("file");
+        out.file_name = submitted.file_name("file");
     else
-        text = f.content("table");
+        text = submitted.content("table");
     if (text.empty())
         throw request_error(error_kind::invalid, slug::missing_field, "CSV data is required.", "table");
     out.table = parse_student_table(text, guess_countries(who.time_zone, who.language));
@@ -94,11 +94,11 @@ import_view require_own_import(db::transaction& tx, const base::uuid& user_id, c
 
 // The download includes the generated codes, so the audit log records who took it.
 void audit_import_download(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const import_view& i)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const import_view& upload)
 {
     write_audit(tx, by, "import.download",
-        audit_user_name(user_id) + "/import/" + base::to_string(i.import_id), nullptr,
-        {{"created", i.created}});
+        audit_user_name(user_id) + "/import/" + base::to_string(upload.import_id), nullptr,
+        {{"created", upload.created}});
 }
 
 // The text that the importer sends to the students.
@@ -128,23 +128,24 @@ nlohmann::json invitation_status_json(const import_formatter& formatter, const i
     return out;
 }
 
-void add_import_columns(nlohmann::json& data, const gateway& app, const visitor& who, const import_view& i)
+void add_import_columns(
+    nlohmann::json& data, const gateway& app, const visitor& who, const import_view& upload)
 {
     data["used"] = nlohmann::json::array();
-    for (std::size_t c = 0; c < i.used_headings.size(); ++c)
-        data["used"].push_back({{"column", i.used_headings[c]},
-            {"field", site::field_label(app.pages, who.language, i.used_fields.at(c))}});
-    data["lacks_headings"] = i.state == import_state::previewed && i.used_headings.size() > 1 &&
-                             std::ranges::all_of(i.used_headings, [](const std::string& name) {
+    for (std::size_t column_index = 0; column_index < upload.used_headings.size(); ++column_index)
+        data["used"].push_back({{"column", upload.used_headings[column_index]},
+            {"field", site::field_label(app.pages, who.language, upload.used_fields.at(column_index))}});
+    data["lacks_headings"] = upload.state == import_state::previewed && upload.used_headings.size() > 1 &&
+                             std::ranges::all_of(upload.used_headings, [](const std::string& name) {
                                  return name.find_first_not_of("0123456789") == name.npos;
                              });
-    data["any_used"] = !i.used_headings.empty();
+    data["any_used"] = !upload.used_headings.empty();
     data["unused"] = nlohmann::json::array();
-    for (const auto& column : i.unused_columns)
+    for (const auto& column : upload.unused_columns)
         data["unused"].push_back({{"column", column}});
-    data["any_unused"] = !i.unused_columns.empty();
-    data["has_vague_column"] = i.state == import_state::previewed &&
-                               std::ranges::any_of(i.unused_columns, is_vague_identity_heading);
+    data["any_unused"] = !upload.unused_columns.empty();
+    data["has_vague_column"] = upload.state == import_state::previewed &&
+                               std::ranges::any_of(upload.unused_columns, is_vague_identity_heading);
 }
 
 // ---- The same for the API ----
@@ -162,13 +163,15 @@ base::uuid import_owner_id(const api_call& call)
     return *named;
 }
 
-nlohmann::json import_json(const import_view& i)
+nlohmann::json import_json(const import_view& upload)
 {
-    return {{"import_id", base::to_string(i.import_id)}, {"file_name", i.file_name},
-        {"state", site::json_of(i.state)}, {"created_at", base::to_iso8601(i.created_at)}, {"total", i.total},
-        {"new", i.waiting}, {"created", i.created}, {"unchanged", i.known}, {"to_update", i.fills},
-        {"updated", i.filled}, {"refused", i.refused}, {"people", i.people}, {"linked", i.linked},
-        {"unused_columns", i.unused_columns}, {"encoding", i.encoding}, {"separator", i.separator}};
+    return {{"import_id", base::to_string(upload.import_id)}, {"file_name", upload.file_name},
+        {"state", site::json_of(upload.state)}, {"created_at", base::to_iso8601(upload.created_at)},
+        {"total", upload.total}, {"new", upload.waiting}, {"created", upload.created},
+        {"unchanged", upload.known}, {"to_update", upload.fills}, {"updated", upload.filled},
+        {"refused", upload.refused}, {"people", upload.people}, {"linked", upload.linked},
+        {"unused_columns", upload.unused_columns}, {"encoding", upload.encoding},
+        {"separator", upload.separator}};
 }
 
 student_table parse_import_table(const user_profile& at_home, const std::string& text)
@@ -176,8 +179,8 @@ student_table parse_import_table(const user_profile& at_home, const std::string&
     try {
         return parse_student_table(text, guess_countries(at_home.time_zone, at_home.language));
     }
-    catch (const input::table_error& f) {
-        throw invalid("table", f.message());
+    catch (const input::table_error& error) {
+        throw invalid("table", error.message());
     }
 }
 
@@ -277,12 +280,12 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
 {
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
-    import_view i;
+    import_view upload;
     std::vector<import_row> refused_rows, known_rows, filling_rows, new_rows, unlinked_rows;
     invitation_counts counts;
     co_await app.db.snapshot([&](db::transaction& tx) {
-        i = require_own_import(tx, who.user_id, id);
-        const bool running = i.state == import_state::running;
+        upload = require_own_import(tx, who.user_id, id);
+        const bool running = upload.state == import_state::running;
         const auto some = [&](const import_row_filter& filter) {
             return running ? std::vector<import_row>()
                            : list_import_rows(tx, app.keys, id, filter, 0, rows_shown);
@@ -296,39 +299,40 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     });
 
     const import_formatter formatter(app.pages, reader_of(who));
-    auto data = formatter.summary_json(i);
-    data["previewed"] = i.state == import_state::previewed;
-    data["running"] = i.state == import_state::running;
-    data["over"] = i.state == import_state::done;
-    const int done = i.total - i.waiting - i.fills;
+    auto data = formatter.summary_json(upload);
+    data["previewed"] = upload.state == import_state::previewed;
+    data["running"] = upload.state == import_state::running;
+    data["over"] = upload.state == import_state::done;
+    const int done = upload.total - upload.waiting - upload.fills;
     data["done_rows"] = done;
-    data["total"] = i.total;
-    data["progress"] = formatter.text(
-        say("{done} of {total} rows"), {{"done", std::to_string(done)}, {"total", std::to_string(i.total)}});
-    data["new_count"] = formatter.format_row_count(i.waiting);
-    data["created_count"] = formatter.format_row_count(i.created);
-    data["known_count"] = formatter.format_row_count(i.known);
-    data["fills_count"] = formatter.format_row_count(i.fills + i.filled);
-    data["any_fills"] = i.fills + i.filled > 0;
-    data["refused_count"] = formatter.format_row_count(i.refused);
-    data["may_start"] = i.waiting + i.fills > 0;
-    const auto creates = formatter.plural(say("Create {n} student"), say("Create {n} students"), i.waiting);
-    const auto fills = formatter.plural(say("Update {n} account"), say("Update {n} accounts"), i.fills);
-    data["start"] = i.fills == 0 ? creates : i.waiting == 0 ? fills : creates + " · " + fills;
-    if (i.state == import_state::done && i.created + i.filled + i.known > 0) {
+    data["total"] = upload.total;
+    data["progress"] = formatter.text(say("{done} of {total} rows"),
+        {{"done", std::to_string(done)}, {"total", std::to_string(upload.total)}});
+    data["new_count"] = formatter.format_row_count(upload.waiting);
+    data["created_count"] = formatter.format_row_count(upload.created);
+    data["known_count"] = formatter.format_row_count(upload.known);
+    data["fills_count"] = formatter.format_row_count(upload.fills + upload.filled);
+    data["any_fills"] = upload.fills + upload.filled > 0;
+    data["refused_count"] = formatter.format_row_count(upload.refused);
+    data["may_start"] = upload.waiting + upload.fills > 0;
+    const auto creates =
+        formatter.plural(say("Create {n} student"), say("Create {n} students"), upload.waiting);
+    const auto fills = formatter.plural(say("Update {n} account"), say("Update {n} accounts"), upload.fills);
+    data["start"] = upload.fills == 0 ? creates : upload.waiting == 0 ? fills : creates + " · " + fills;
+    if (upload.state == import_state::done && upload.created + upload.filled + upload.known > 0) {
         data["invitation"] = invitation_text(app, request, formatter);
         data["copies"] = true;
-        data["letters"] = app.passwords.can_send_email() && i.people > 0
+        data["letters"] = app.passwords.can_send_email() && upload.people > 0
                               ? invitation_status_json(formatter, counts)
                               : nlohmann::json();
     }
-    data["any_people"] = i.people > 0 && i.state == import_state::done;
+    data["any_people"] = upload.people > 0 && upload.state == import_state::done;
     data["linked"] = formatter.text(say("Linked: {linked} of {people}."),
-        {{"linked", formatter.number(i.linked)}, {"people", formatter.number(i.people)}});
-    data["any_linked"] = i.linked > 0;
-    add_import_columns(data, app, who, i);
+        {{"linked", formatter.number(upload.linked)}, {"people", formatter.number(upload.people)}});
+    data["any_linked"] = upload.linked > 0;
+    add_import_columns(data, app, who, upload);
     data["read_as"] = formatter.text(say("Encoding: {encoding}. Delimiter: {separator}."),
-        {{"encoding", i.encoding}, {"separator", formatter.delimiter_name(i.separator)}});
+        {{"encoding", upload.encoding}, {"separator", formatter.delimiter_name(upload.separator)}});
     const auto group = [&](const char* name, const std::vector<import_row>& rows) {
         data[name]["heading"] = name; // its ID on the page
         data[name]["rows"] = formatter.rows_json(rows);
@@ -345,7 +349,7 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     data["cut"] = std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
                       unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
     auto out = render_admin_page(app, who, students_path, "import_details", std::move(data));
-    if (i.state == import_state::running)
+    if (upload.state == import_state::running)
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;
 }
@@ -411,12 +415,14 @@ async::task<http::response> download_import_results(gateway& app, http::request&
             return list_import_rows(tx, app.keys, id, {}, *after, rows_per_chunk);
         });
         csv_chunk out;
-        for (const auto& r : rows)
-            out.rows += csv.format_row({std::to_string(r.line), r.email, r.first_name, r.last_name,
-                formatter.format_outcome(r), r.error ? formatter.format_row_note(r) : std::string(),
-                r.link_status == stepik_link_status::linked ? formatter.text(say("linked"))
-                                                            : formatter.format_stepik_status(r.link_status),
-                r.generated_code ? input::format_access_code(r.generated_code->expose()) : std::string()});
+        for (const auto& row : rows)
+            out.rows += csv.format_row({std::to_string(row.line), row.email, row.first_name, row.last_name,
+                formatter.format_outcome(row), row.error ? formatter.format_row_note(row) : std::string(),
+                row.link_status == stepik_link_status::linked
+                    ? formatter.text(say("linked"))
+                    : formatter.format_stepik_status(row.link_status),
+                row.generated_code ? input::format_access_code(row.generated_code->expose())
+                                   : std::string()});
         out.is_last = rows.size() < static_cast<std::size_t>(rows_per_chunk);
         if (!rows.empty())
             *after = rows.back().line;
@@ -467,9 +473,9 @@ async::task<http::response> list_imports_route(gateway& app, api_call& call)
     auto body = [&](db::transaction& tx) { return list_imports(tx, owner, before, limit + 1); };
     const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
     const auto found = co_await app.db.transact(body);
-    const auto cursor = [](const import_view& i) { return cursor_after(i.import_id); };
-    const auto shape = [](const import_view& i) {
-        auto out = import_json(i);
+    const auto cursor = [](const import_view& upload) { return cursor_after(upload.import_id); };
+    const auto shape = [](const import_view& upload) {
+        auto out = import_json(upload);
         out.erase("unused_columns"); // shown for one import, not in the list
         return out;
     };
@@ -500,27 +506,27 @@ async::task<http::response> import_rows_route(gateway& app, api_call& call)
         return list_import_rows(tx, app.keys, id, {outcome}, after, limit + 1);
     });
     const import_formatter formatter(app.pages, english_reader());
-    const auto shape = [&](const import_row& r) {
+    const auto shape = [&](const import_row& row) {
         nlohmann::json out;
-        out["line"] = r.line;
-        out["email"] = r.email;
-        out["first_name"] = r.first_name;
-        out["last_name"] = r.last_name;
-        out["outcome"] = site::json_of(r.outcome);
-        out["updated_fields"] = r.fills;
-        out["stepik_link_status"] = site::json_of(r.link_status);
-        if (!r.access_effect.empty())
-            out["access_effect"] = r.access_effect;
-        if (!r.identities.empty())
-            out["identities"] = r.identities;
-        if (r.error) {
-            out["error"] = r.error->reason;
-            out["field"] = r.error->column;
-            out["message"] = formatter.format_row_note(r);
+        out["line"] = row.line;
+        out["email"] = row.email;
+        out["first_name"] = row.first_name;
+        out["last_name"] = row.last_name;
+        out["outcome"] = site::json_of(row.outcome);
+        out["updated_fields"] = row.fills;
+        out["stepik_link_status"] = site::json_of(row.link_status);
+        if (!row.access_effect.empty())
+            out["access_effect"] = row.access_effect;
+        if (!row.identities.empty())
+            out["identities"] = row.identities;
+        if (row.error) {
+            out["error"] = row.error->reason;
+            out["field"] = row.error->column;
+            out["message"] = formatter.format_row_note(row);
         }
         return out;
     };
-    const auto cursor = [](const import_row& r) { return std::to_string(r.line); };
+    const auto cursor = [](const import_row& row) { return std::to_string(row.line); };
     co_return http::response::json(200, list_response("rows", found, limit, shape, cursor));
 }
 
@@ -547,11 +553,11 @@ async::task<http::response> import_codes_route(gateway& app, api_call& call)
         const auto hidden = call.staff.is_key ? staff_account_lines(tx, id) : std::set<int>();
         nlohmann::json out;
         out["codes"] = nlohmann::json::array();
-        for (const auto& r :
+        for (const auto& row :
             list_import_rows(tx, app.keys, id, {import_outcome::created}, 0, max_student_rows))
-            if (r.generated_code && !hidden.contains(r.line))
+            if (row.generated_code && !hidden.contains(row.line))
                 out["codes"].push_back(
-                    {{"line", r.line}, {"email", r.email}, {"boom_code", r.generated_code->expose()}});
+                    {{"line", row.line}, {"email", row.email}, {"boom_code", row.generated_code->expose()}});
         return json_response(200, out);
     });
 }

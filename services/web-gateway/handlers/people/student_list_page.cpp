@@ -33,26 +33,26 @@ namespace {
 
 constexpr int students_per_page = 50;
 
-nlohmann::json student_row_json(
-    const page_translator& tr, const student_list_item& p, const std::map<std::int64_t, std::string>& titles)
+nlohmann::json student_row_json(const page_translator& tr, const student_list_item& student,
+    const std::map<std::int64_t, std::string>& titles)
 {
     nlohmann::json out;
-    const auto number = p.stepik_user_id ? std::to_string(*p.stepik_user_id) : std::string();
-    const auto name = p.user_id ? name_or_email(p.name, p.email)
-                                : tr.text(say("Stepik student {number}"), {{"number", number}});
+    const auto number = student.stepik_user_id ? std::to_string(*student.stepik_user_id) : std::string();
+    const auto name = student.user_id ? name_or_email(student.name, student.email)
+                                      : tr.text(say("Stepik student {number}"), {{"number", number}});
     out["person"] = name;
-    out["address"] = site::display_email(p.email);
-    out["initials"] = initials_of(p.user_id ? name : number);
-    out["has_not_accepted"] = !p.is_contact;
-    if (p.user_id)
-        out["path"] = p.is_contact ? student_page_path(*p.user_id) : std::string();
+    out["address"] = site::display_email(student.email);
+    out["initials"] = initials_of(student.user_id ? name : number);
+    out["has_not_accepted"] = !student.is_contact;
+    if (student.user_id)
+        out["path"] = student.is_contact ? student_page_path(*student.user_id) : std::string();
     else
         out["path"] = courses::stepik_site() + "/users/" + number; // has the name, which the gradebook lacks
-    for (const auto course_id : p.closed_courses)
+    for (const auto course_id : student.closed_courses)
         out["closures"].push_back({{"course", titles.at(course_id)}});
-    if (!p.progress)
+    if (!student.progress)
         return out;
-    const auto& pace = *p.progress;
+    const auto& pace = *student.progress;
     const auto title = titles.find(pace.course_id);
     out["of_course"] = titles.size() > 1 && title != titles.end() ? title->second : std::string();
     out["seen"] = format_last_seen(tr, pace.last_viewed);
@@ -70,17 +70,17 @@ nlohmann::json student_row_json(
     return out;
 }
 
-new_user parse_new_student(form& f)
+new_user parse_new_student(form& submitted)
 {
     new_user out;
-    out.email = validate_email(f.text("email"), "email");
-    out.first_name = validate_line(f.text("first_name"), "first_name", 100);
-    out.last_name = validate_line(f.text("last_name"), "last_name", 100);
-    if (const auto id = f.text("stepik_user_id"); !id.empty())
+    out.email = validate_email(submitted.text("email"), "email");
+    out.first_name = validate_line(submitted.text("first_name"), "first_name", 100);
+    out.last_name = validate_line(submitted.text("last_name"), "last_name", 100);
+    if (const auto id = submitted.text("stepik_user_id"); !id.empty())
         out.stepik_user_id = validate_stepik_id(id, "stepik_user_id");
-    if (const auto code = f.text("boom_code"); !code.empty())
+    if (const auto code = submitted.text("boom_code"); !code.empty())
         out.first_code = base::secret(validate_boom_code(code, "boom_code"));
-    out.locale = validate_locale(f.text("locale"), "locale");
+    out.locale = validate_locale(submitted.text("locale"), "locale");
     return out;
 }
 
@@ -287,10 +287,10 @@ async::task<http::response> create_student_form(gateway& app, http::request& req
         co_return app.pages.error_page(403, reader_of(who));
     stored_response made;
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request);
-        const auto call = form_idempotency_key(who, request, f);
-        const auto params = parse_new_student(f);
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        const auto call = form_idempotency_key(who, request, submitted);
+        const auto params = parse_new_student(submitted);
+        submitted.reject_unread_fields();
         const auto by = who.as_actor(request);
         made = co_await app.db.transact([&](db::transaction& tx) {
             return run_idempotent(tx, app.keys, call, [&] {

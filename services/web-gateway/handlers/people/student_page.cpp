@@ -41,14 +41,15 @@ namespace {
 
 constexpr int timeline_length = 100;
 
-bool may_change_account(const visitor& who, const student_record& s)
+bool may_change_account(const visitor& who, const student_record& student)
 {
-    return staff_member_of(who).may_change_account(s.is_staff, s.created_by);
+    return staff_member_of(who).may_change_account(student.is_staff, student.created_by);
 }
 
-bool may_edit_sign_in_methods(const visitor& who, const student_record& s)
+bool may_edit_sign_in_methods(const visitor& who, const student_record& student)
 {
-    return staff_member_of(who).may_edit_sign_in_methods(s.is_staff, s.created_by, s.has_signed_in);
+    return staff_member_of(who).may_edit_sign_in_methods(
+        student.is_staff, student.created_by, student.has_signed_in);
 }
 
 student_record require_visible_student(db::transaction& tx, const visitor& who, const base::uuid& id)
@@ -75,21 +76,21 @@ std::optional<std::int64_t> parse_optional_id(const std::string& text, const cha
 
 // A field that was not sent stays unchanged. An empty ID unlinks. A phone without a country code is read in the
 // country of `who`.
-user_changes parse_user_changes(form& f, const visitor& who)
+user_changes parse_user_changes(form& submitted, const visitor& who)
 {
     user_changes out;
-    const bool may_lack_email = f.text_or("no_email", "") == "on"; // the account had none before
-    if (const auto email = f.text_if_sent("email"); email && !(may_lack_email && email->empty()))
+    const bool may_lack_email = submitted.text_or("no_email", "") == "on"; // the account had none before
+    if (const auto email = submitted.text_if_sent("email"); email && !(may_lack_email && email->empty()))
         out.email = validate_email(*email, "email");
-    if (const auto name = f.text_if_sent("first_name"))
+    if (const auto name = submitted.text_if_sent("first_name"))
         out.first_name = validate_line(*name, "first_name", 100);
-    if (const auto name = f.text_if_sent("last_name"))
+    if (const auto name = submitted.text_if_sent("last_name"))
         out.last_name = validate_line(*name, "last_name", 100);
-    if (const auto id = f.text_if_sent("stepik_user_id"))
+    if (const auto id = submitted.text_if_sent("stepik_user_id"))
         out.stepik_user_id.emplace(parse_optional_id(*id, "stepik_user_id"));
-    if (const auto id = f.text_if_sent("telegram_id"))
+    if (const auto id = submitted.text_if_sent("telegram_id"))
         out.telegram_id.emplace(parse_optional_id(*id, "telegram_id"));
-    if (const auto phone = f.text_if_sent("phone"))
+    if (const auto phone = submitted.text_if_sent("phone"))
         out.phone.emplace(phone->empty() ? std::nullopt
                                          : std::optional(validate_phone(*phone, "phone",
                                                guess_countries(who.time_zone, who.language))));
@@ -174,8 +175,8 @@ student_page_data load_student_page_data(
         out.undoable, [&](const undoable_batch& b) { return !rights_of(who).can_edit(b.course_id); });
     if (!out.student.user.stepik_user_id && may_edit_sign_in_methods(who, out.student)) {
         out.searched = list_courses(tx);
-        std::erase_if(out.searched, [&](const course& c) {
-            return !rights_of(who, right::owner).can_edit(c.id) ||
+        std::erase_if(out.searched, [&](const course& course) {
+            return !rights_of(who, right::owner).can_edit(course.id) ||
                    is_placeholder_email(out.student.user.email);
         });
     }
@@ -183,21 +184,21 @@ student_page_data load_student_page_data(
 }
 
 // Ways to write to the student. A Telegram ID without a user name is of no use for that.
-nlohmann::json student_contact_links_json(const page_translator& tr, const student_record& s)
+nlohmann::json student_contact_links_json(const page_translator& tr, const student_record& student)
 {
     auto out = nlohmann::json::array();
     const auto add = [&](std::string shown, std::string method) {
         out.push_back({{"shown", std::move(shown)}, {"href", std::move(method)}});
     };
-    if (const auto email = display_email(s.user.email); !email.empty()) {
+    if (const auto email = display_email(student.user.email); !email.empty()) {
         const auto at = email.rfind('@');
-        add(email == full_name(s.user) ? tr.text(say("Write an email")) : email,
+        add(email == full_name(student.user) ? tr.text(say("Write an email")) : email,
             "mailto:" + base::percent_encode(email.substr(0, at)) + email.substr(at));
     }
-    if (!s.telegram_username.empty())
-        add("@" + s.telegram_username, "https://t.me/" + s.telegram_username);
-    if (s.user.phone)
-        add("+" + *s.user.phone, "tel:+" + *s.user.phone);
+    if (!student.telegram_username.empty())
+        add("@" + student.telegram_username, "https://t.me/" + student.telegram_username);
+    if (student.user.phone)
+        add("+" + *student.user.phone, "tel:+" + *student.user.phone);
     return out;
 }
 
@@ -210,15 +211,16 @@ std::string live_refresh_path(const base::uuid& id, const std::optional<selected
 }
 
 // A course that is not among `known` is shown by its ID.
-std::string role_label(const page_translator& tr, const role_assignment& r, const std::vector<course>& known)
+std::string role_label(
+    const page_translator& tr, const role_assignment& assignment, const std::vector<course>& known)
 {
-    if (!r.course_id)
-        return tr.text(r.role == role::admin ? say("Site administrator")
-                       : r.role == role::ops ? say("Operator")
-                                             : say("Support"));
-    const auto of = std::ranges::find(known, *r.course_id, &course::id);
+    if (!assignment.course_id)
+        return tr.text(assignment.role == role::admin ? say("Site administrator")
+                       : assignment.role == role::ops ? say("Operator")
+                                                      : say("Support"));
+    const auto of = std::ranges::find(known, *assignment.course_id, &course::id);
     return tr.text(say("Author of “{course_title}”"),
-        {{"course_title", of == known.end() ? std::to_string(*r.course_id) : of->name()}});
+        {{"course_title", of == known.end() ? std::to_string(*assignment.course_id) : of->name()}});
 }
 
 // Messages shown above the student page, if any.
@@ -236,10 +238,10 @@ async::task<http::response> render_student_page(
 {
     const auto about = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_student_page_data(tx, who, id, feedback.lesson); });
-    const auto& u = about.student.user;
+    const auto& account = about.student.user;
     const page_translator tr(app.pages, who);
     auto data = contact_activity_json(tr, about.activity);
-    data["student"] = full_name(u);
+    data["student"] = full_name(account);
     data["contacts"] = student_contact_links_json(tr, about.student);
     if (about.is_summary)
         co_return render_admin_page(app, who, students_path, "contact_summary", std::move(data));
@@ -248,32 +250,34 @@ async::task<http::response> render_student_page(
     data["has_courses"] = has_courses;
     data["has_timeline"] = has_courses || !about.timeline.empty();
     data["is_blank"] = !has_courses && about.activity.empty();
-    data["shows_stepik"] = about.student.is_own && (has_courses || u.entered_stepik_id());
+    data["shows_stepik"] = about.student.is_own && (has_courses || account.entered_stepik_id());
     data["error"] = feedback.error;
     data["done"] = feedback.done;
     data["id"] = base::to_string(id);
-    data["email"] = display_email(u.email);
-    data["first_name"] = u.first_name;
-    data["last_name"] = u.last_name;
-    data["stepik_user_id"] = u.entered_stepik_id() ? std::to_string(*u.entered_stepik_id()) : std::string();
-    data["stepik_waits"] = u.pending_stepik_user_id.has_value();
-    const auto telegram_id = u.telegram_id ? std::to_string(*u.telegram_id) : std::string();
+    data["email"] = display_email(account.email);
+    data["first_name"] = account.first_name;
+    data["last_name"] = account.last_name;
+    data["stepik_user_id"] =
+        account.entered_stepik_id() ? std::to_string(*account.entered_stepik_id()) : std::string();
+    data["stepik_waits"] = account.pending_stepik_user_id.has_value();
+    const auto telegram_id = account.telegram_id ? std::to_string(*account.telegram_id) : std::string();
     data["telegram_id"] = telegram_id;
     data["telegram"] =
         about.student.telegram_username.empty() ? telegram_id : about.student.telegram_username;
-    data["phone"] = u.phone ? "+" + *u.phone : std::string();
+    data["phone"] = account.phone ? "+" + *account.phone : std::string();
     data["may_invite"] =
         has_bot(app) && !about.student.has_linked_telegram && may_edit_sign_in_methods(who, about.student);
-    data["locale"] = u.locale;
-    data["since"] = tr.format_day(u.created_at);
+    data["locale"] = account.locale;
+    data["since"] = tr.format_day(account.created_at);
     data["follows"] = live_refresh_path(id, about.selected);
     std::string roles;
     data["held_roles"] = nlohmann::json::array();
-    for (const auto& r : about.roles) {
-        const auto course = r.course_id ? std::to_string(*r.course_id) : std::string();
-        const auto shown = role_label(tr, r, about.all_courses);
+    for (const auto& assignment : about.roles) {
+        const auto course = assignment.course_id ? std::to_string(*assignment.course_id) : std::string();
+        const auto shown = role_label(tr, assignment, about.all_courses);
         roles += (roles.empty() ? "" : ", ") + shown;
-        data["held_roles"].push_back({{"role", r.role}, {"role_course", course}, {"held_role", shown}});
+        data["held_roles"].push_back(
+            {{"role", assignment.role}, {"role_course", course}, {"held_role", shown}});
     }
     data["roles"] = roles;
     data["may_write"] = rights_of(who, right::students).can_edit_any();
@@ -283,10 +287,10 @@ async::task<http::response> render_student_page(
     data["removes_sign_in_methods"] = about.roles.empty() && about.student.created_by.starts_with("user/");
     data["may_change"] = may_change_account(who, about.student);
     data["may_change_sign_in_methods"] = may_edit_sign_in_methods(who, about.student);
-    for (const auto& c : about.searched) {
+    for (const auto& course : about.searched) {
         nlohmann::json one;
-        one["course_id"] = c.id;
-        one["course_title"] = c.name();
+        one["course_id"] = course.id;
+        one["course_title"] = course.name();
         data["searched"]["courses"].push_back(std::move(one));
     }
     for (const auto& person : feedback.found) {
@@ -297,10 +301,10 @@ async::task<http::response> render_student_page(
     }
     data["once"] = base::to_string(base::new_uuid());
     data["courses"] = nlohmann::json::array();
-    for (const auto& c : about.view.courses) {
-        auto one = lesson_grid_json(tr, about.view, c, about.decisions, about.selected);
-        one["may_change"] = rights_of(who).can_edit(c.course.id);
-        one["end"] = student_expiry_json(tr, c, feedback.end);
+    for (const auto& enrolled_course : about.view.courses) {
+        auto one = lesson_grid_json(tr, about.view, enrolled_course, about.decisions, about.selected);
+        one["may_change"] = rights_of(who).can_edit(enrolled_course.course.id);
+        one["end"] = student_expiry_json(tr, enrolled_course, feedback.end);
         data["courses"].push_back(std::move(one));
     }
     data["undoable"] = undoable_batches_json(tr, about.undoable);
@@ -327,10 +331,12 @@ async::task<http::response> respond_to_student_form(gateway& app, const visitor&
 
 } // namespace
 
-std::string full_name(const user& u)
+std::string full_name(const user& account)
 {
-    const auto name = u.first_name + (u.first_name.empty() || u.last_name.empty() ? "" : " ") + u.last_name;
-    return name_or_email(name, u.email);
+    const auto name = account.first_name +
+                      (account.first_name.empty() || account.last_name.empty() ? "" : " ") +
+                      account.last_name;
+    return name_or_email(name, account.email);
 }
 
 stored_response access_code_response(const created_user& made)
@@ -402,21 +408,21 @@ async::task<http::response> student_lessons_form(gateway& app, http::request& re
     std::optional<http::response> question;
     lesson_selection only; // the lesson, if there is only one
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request, form::signed_in_limits);
-        const auto call = form_idempotency_key(who, request, f);
+        auto submitted = submitted_form(request, form::signed_in_limits);
+        const auto call = form_idempotency_key(who, request, submitted);
         lesson_access_input params;
-        params.course_id = f.id("course");
-        params.unlocks = f.text("what") == "open";
-        const bool resets = f.text("what") == "reset";
-        params.all = f.text_or("all", "") == "on";
-        for (const auto& one : f.checked_boxes("lesson-"))
+        params.course_id = submitted.id("course");
+        params.unlocks = submitted.text("what") == "open";
+        const bool resets = submitted.text("what") == "reset";
+        params.all = submitted.text_or("all", "") == "on";
+        for (const auto& one : submitted.checked_boxes("lesson-"))
             params.lessons.insert(validate_number(one, "lesson", 1, INT64_MAX));
         if (params.lessons.size() == 1 && !params.all)
             only = {params.course_id, *params.lessons.begin()};
-        auto by = actor_with_reason(who, request, f);
-        by.message_to_student = note_for_student(f);
-        const bool is_sure = f.text_or("sure", "") == "on";
-        f.reject_unread_fields();
+        auto by = actor_with_reason(who, request, submitted);
+        by.message_to_student = note_for_student(submitted);
+        const bool is_sure = submitted.text_or("sure", "") == "on";
+        submitted.reject_unread_fields();
         require_can_edit(who, params.course_id);
         if (resets ? !only.lesson_id : params.lessons.empty() && !params.all)
             throw request_error(error_kind::invalid, slug::missing_field, "Select a lesson.", "lesson");
@@ -453,10 +459,10 @@ async::task<http::response> reset_access_code_form(gateway& app, http::request& 
     const auto id = path_uuid(request, "id");
     stored_response made;
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request);
-        const auto call = form_idempotency_key(who, request, f);
-        const auto by = actor_with_reason(who, request, f);
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        const auto call = form_idempotency_key(who, request, submitted);
+        const auto by = actor_with_reason(who, request, submitted);
+        submitted.reject_unread_fields();
         made = co_await app.db.transact([&](db::transaction& tx) {
             authorize_code_reset(tx, staff_member_of(who), id);
             return run_idempotent(tx, app.keys, call,
@@ -474,10 +480,10 @@ async::task<http::response> student_account_form(gateway& app, http::request& re
 {
     const auto id = path_uuid(request, "id");
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request);
-        const auto changes = parse_user_changes(f, who);
-        const auto by = actor_with_reason(who, request, f);
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        const auto changes = parse_user_changes(submitted, who);
+        const auto by = actor_with_reason(who, request, submitted);
+        submitted.reject_unread_fields();
         co_await app.db.transact([&](db::transaction& tx) {
             authorize_account_edit(tx, staff_member_of(who), id, changes);
             apply_user_changes(tx, by, id, changes);
@@ -505,12 +511,12 @@ async::task<http::response> student_roles_form(gateway& app, http::request& requ
     const auto id = path_uuid(request, "id");
     bool is_only_one = false;
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request);
-        const bool gives = f.text("what") == "give";
-        const auto role =
-            parse_role_assignment(f.text("role"), parse_optional_id(f.text("course_id"), "course_id"));
-        const auto by = actor_with_reason(who, request, f);
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        const bool gives = submitted.text("what") == "give";
+        const auto role = parse_role_assignment(
+            submitted.text("role"), parse_optional_id(submitted.text("course_id"), "course_id"));
+        const auto by = actor_with_reason(who, request, submitted);
+        submitted.reject_unread_fields();
         is_only_one = co_await app.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, who, id);
             if (!gives && role.role == role::admin && is_only_admin(tx, id))
@@ -531,35 +537,35 @@ async::task<http::response> student_roles_form(gateway& app, http::request& requ
 
 // Only reads, here and at Stepik. student_account_form links a match, once staff has confirmed that it is the
 // student.
-async::task<http::response> find_on_stepik_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> find_on_stepik_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto course_id = f.id("course");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto course_id = submitted.id("course");
+    submitted.reject_unread_fields();
     require_can_edit(who, course_id);
     std::string email;
-    stepik::application app;
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    stepik::application application;
+    co_await app.db.snapshot([&](db::transaction& tx) {
         const auto student = require_visible_student(tx, who, id);
         if (!may_edit_sign_in_methods(who, student))
             throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "id");
         email = student.user.email;
-        app.course_id = course_id;
-        app.client_id = require_course(tx, course_id, "course").stepik_client_id;
-        app.client_secret =
-            load_course_keys(tx, g.keys, course_id).stepik_client_secret.value_or(base::secret());
+        application.course_id = course_id;
+        application.client_id = require_course(tx, course_id, "course").stepik_client_id;
+        application.client_secret =
+            load_course_keys(tx, app.keys, course_id).stepik_client_secret.value_or(base::secret());
     });
-    auto search_result = co_await g.checks.stepik.find_students_by_email(app, email);
+    auto search_result = co_await app.checks.stepik.find_students_by_email(application, email);
     student_feedback feedback;
     feedback.found = std::move(search_result.people);
     if (search_result.error)
-        feedback.error = g.pages.text(who.language, problem_message(*search_result.error));
+        feedback.error = app.pages.text(who.language, problem_message(*search_result.error));
     else if (feedback.found.empty())
-        feedback.error = g.pages.text(who.language,
+        feedback.error = app.pages.text(who.language,
             say("No student with the email address {email} was found in this Stepik course."),
             {{"email", email}});
-    co_return co_await render_student_page(g, who, id, feedback);
+    co_return co_await render_student_page(app, who, id, feedback);
 }
 
 } // namespace coursegate::web_gateway

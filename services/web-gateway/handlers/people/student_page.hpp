@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 struct created_user;
 struct user;
 
-std::string full_name(const user& u); // the email if there is no name
+std::string full_name(const user& account); // the email if there is no name
 
 // access_code_response builds the stored (encrypted) response of a form that made a code: the user's ID, and the code
 // if we generated it. render_access_code_page shows that code once; without a code it redirects to the student's page.

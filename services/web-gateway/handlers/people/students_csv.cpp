@@ -48,15 +48,15 @@ std::vector<std::string> students_csv_header(const page_translator& tr)
 
 // Numbers are whole and days are ISO dates: every spreadsheet reads them so, in any country.
 std::vector<std::string> student_csv_row(
-    const students_download& download, const student_list_item& p, const course_progress& in)
+    const students_download& download, const student_list_item& student, const course_progress& in)
 {
-    std::vector<std::string> out{p.name, display_email(p.email)};
-    if (!in.course_id || !p.is_contact) {
+    std::vector<std::string> out{student.name, display_email(student.email)};
+    if (!in.course_id || !student.is_contact) {
         out.resize(14);
         return out;
     }
-    const auto day = [&](const std::optional<base::time_point>& t) {
-        return t ? format_iso_date(*t, download.seen_by) : std::string();
+    const auto day = [&](const std::optional<base::time_point>& time) {
+        return time ? format_iso_date(*time, download.seen_by) : std::string();
     };
     out.insert(out.end(),
         {in.stepik_user_id ? std::to_string(*in.stepik_user_id) : std::string(),

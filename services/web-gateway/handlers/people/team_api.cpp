@@ -13,12 +13,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-nlohmann::json team_invitation_json(const team_invitation& i)
+nlohmann::json team_invitation_json(const team_invitation& invitation)
 {
-    nlohmann::json out{{"id", base::to_string(i.id)}, {"permissions", permission_names(i.permissions)},
-        {"expires_at", base::to_iso8601(i.expires_at)}, {"accepted_by", nullptr}};
-    if (i.accepted_by)
-        out["accepted_by"] = i.accepted_by->name;
+    nlohmann::json out{{"id", base::to_string(invitation.id)},
+        {"permissions", permission_names(invitation.permissions)},
+        {"expires_at", base::to_iso8601(invitation.expires_at)}, {"accepted_by", nullptr}};
+    if (invitation.accepted_by)
+        out["accepted_by"] = invitation.accepted_by->name;
     return out;
 }
 
@@ -26,10 +27,10 @@ nlohmann::json team_json(db::transaction& tx, std::int64_t course_id)
 {
     require_course(tx, course_id, "course_id");
     nlohmann::json out{{"members", nlohmann::json::array()}, {"invitations", nlohmann::json::array()}};
-    for (const auto& m : list_team_members(tx, course_id, std::nullopt))
+    for (const auto& member : list_team_members(tx, course_id, std::nullopt))
         out["members"].push_back(
-            {{"user_id", base::to_string(m.user_id)}, {"name", m.name}, {"email", m.email},
-                {"permissions", permission_names(m.permissions)}, {"has_joined", m.has_joined}});
+            {{"user_id", base::to_string(member.user_id)}, {"name", member.name}, {"email", member.email},
+                {"permissions", permission_names(member.permissions)}, {"has_joined", member.has_joined}});
     for (const auto& i : list_pending_team_invitations(tx, course_id))
         out["invitations"].push_back(team_invitation_json(i));
     return out;

@@ -40,11 +40,12 @@ struct team_feedback
     std::optional<base::uuid> member{}; // the member being edited; nullopt: a new invitation
 };
 
-nlohmann::json invitation_row(const page_translator& tr, const team_invitation& i)
+nlohmann::json invitation_row(const page_translator& tr, const team_invitation& invitation)
 {
-    nlohmann::json out{{"id", base::to_string(i.id)}, {"in_short", permissions_summary(tr, i.permissions)},
-        {"until", tr.format_time(i.expires_at)}};
-    if (const auto& person = i.accepted_by) {
+    nlohmann::json out{{"id", base::to_string(invitation.id)},
+        {"in_short", permissions_summary(tr, invitation.permissions)},
+        {"until", tr.format_time(invitation.expires_at)}};
+    if (const auto& person = invitation.accepted_by) {
         out["person"] = person->name;
         out["verified_email"] = person->verified_email;
         out["telegram"] = person->telegram_username;
@@ -56,51 +57,52 @@ nlohmann::json invitation_row(const page_translator& tr, const team_invitation& 
 }
 
 void add_members_and_invitations(
-    nlohmann::json& data, const page_translator& tr, const team_view& v, const team_feedback& feedback)
+    nlohmann::json& data, const page_translator& tr, const team_view& view, const team_feedback& feedback)
 {
     data["sees_team"] = true;
-    for (const auto& name : v.authors)
+    for (const auto& name : view.authors)
         data["authors"].push_back({{"person", name}, {"initials", initials_of(name)}});
-    for (const auto& i : v.invitations)
+    for (const auto& i : view.invitations)
         data[i.accepted_by ? "applicants" : "links"].push_back(invitation_row(tr, i));
-    for (const auto& m : v.members) {
-        const bool is_sent = feedback.selected && feedback.member == m.user_id;
-        data["members"].push_back({{"id", base::to_string(m.user_id)}, {"person", m.name},
-            {"initials", initials_of(m.name)}, {"member_email", m.email == m.name ? "" : m.email},
-            {"in_short", permissions_summary(tr, m.permissions)}, {"has_joined", m.has_joined},
+    for (const auto& member : view.members) {
+        const bool is_sent = feedback.selected && feedback.member == member.user_id;
+        data["members"].push_back({{"id", base::to_string(member.user_id)}, {"person", member.name},
+            {"initials", initials_of(member.name)},
+            {"member_email", member.email == member.name ? "" : member.email},
+            {"in_short", permissions_summary(tr, member.permissions)}, {"has_joined", member.has_joined},
             {"is_sent", is_sent},
             {"ticks", permission_checkboxes(
-                          tr, is_sent ? *feedback.selected : m.editable_permissions, v.has_seller)}});
+                          tr, is_sent ? *feedback.selected : member.editable_permissions, view.has_seller)}});
     }
     const bool is_sent = feedback.selected && !feedback.member;
     data["has_links"] = data.contains("links");
     data["has_applicants"] = data.contains("applicants");
-    data["has_members"] = !v.members.empty();
-    data["is_inviting"] = is_sent || (v.members.empty() && v.invitations.empty());
+    data["has_members"] = !view.members.empty();
+    data["is_inviting"] = is_sent || (view.members.empty() && view.invitations.empty());
     data["new_ticks"] = permission_checkboxes(
-        tr, is_sent ? *feedback.selected : std::set{right::students, right::homework}, v.has_seller);
+        tr, is_sent ? *feedback.selected : std::set{right::students, right::homework}, view.has_seller);
     data["once"] = base::to_string(base::new_uuid());
 }
 
 async::task<http::response> render_team_page(
     gateway& app, const visitor& who, std::int64_t id, team_feedback feedback)
 {
-    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         const auto seller = find_team_seller(tx, id, who.user_id);
         return team_view{require_course(tx, id, "course"), seller.has_value(),
             list_team_members(tx, id, seller), list_pending_team_invitations(tx, id),
             load_course_summary(tx, id), list_author_names(tx, id)};
     });
     const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, v.course, v.summary, "team", who);
+    auto data = course_header_json(app, view.course, view.summary, "team", who);
     data["done"] = feedback.done;
     data["wrong"] = feedback.error;
     if (rights_of(who, right::owner).can_view(id))
-        add_members_and_invitations(data, tr, v, feedback);
-    for (const auto& m : v.members)
-        if (m.user_id == who.user_id)
-            data["own_rank"] = {
-                {"explained", permission_descriptions(tr, m.permissions)}, {"has_joined", m.has_joined}};
+        add_members_and_invitations(data, tr, view, feedback);
+    for (const auto& member : view.members)
+        if (member.user_id == who.user_id)
+            data["own_rank"] = {{"explained", permission_descriptions(tr, member.permissions)},
+                {"has_joined", member.has_joined}};
     co_return render_admin_page(
         app, who, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);
 }
@@ -145,17 +147,17 @@ async::task<http::response> team_page(gateway& app, http::request& request, cons
 async::task<http::response> team_invite_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = require_managed_course(request, who);
-    auto f = submitted_form(request);
-    const auto sent = form_idempotency_key(who, request, f);
-    const auto names = f.checked_boxes("right-");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto sent = form_idempotency_key(who, request, submitted);
+    const auto names = submitted.checked_boxes("right-");
+    submitted.reject_unread_fields();
     const auto token = generate_token();
     const auto by = who.as_actor(request);
-    course c;
+    course course;
     course_summary summary;
     stored_response made;
     auto body = [&](db::transaction& tx) {
-        c = require_course(tx, id, "course");
+        course = require_course(tx, id, "course");
         summary = load_course_summary(tx, id);
         made = run_idempotent(tx, app.keys, sent, [&] {
             invite_to_team(tx, by, who.user_id, id, parse_permissions(names), base::sha256(token));
@@ -173,8 +175,8 @@ async::task<http::response> team_invite_form(gateway& app, http::request& reques
     const auto text =
         tr.text(say("Join my team for “{course}”. Open this link within two days, sign in, and accept the "
                     "invitation:"),
-            {{"course", c.name()}});
-    auto data = course_header_json(app, c, summary, "team", who);
+            {{"course", course.name()}});
+    auto data = course_header_json(app, course, summary, "team", who);
     data["link"] = link;
     data["in_short"] = permissions_summary(tr, *feedback.selected);
     data["letter"] = "mailto:?subject=" + base::percent_encode(tr.text(say("Team invitation"))) +
@@ -212,10 +214,10 @@ async::task<http::response> team_member_form(gateway& app, http::request& reques
 {
     const auto id = require_managed_course(request, who);
     const auto user_id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto what = f.text("what");
-    const auto names = f.checked_boxes("right-");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto what = submitted.text("what");
+    const auto names = submitted.checked_boxes("right-");
+    submitted.reject_unread_fields();
     if (site::validate_one_of(what, "what", {"save", "remove"}) == "save")
         require_fresh_sign_in(who);
     const auto by = who.as_actor(request);

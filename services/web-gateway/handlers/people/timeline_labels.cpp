@@ -20,26 +20,26 @@ std::string timeline_event_label(const page_translator& tr, const std::string& w
 
 } // namespace
 
-bool is_news_to_staff(const timeline_item& i)
+bool is_news_to_staff(const timeline_item& item)
 {
-    return i.action != "account_linked" && i.action != "notification_requested" &&
-           i.action != "entitlement_changed";
+    return item.action != "account_linked" && item.action != "notification_requested" &&
+           item.action != "entitlement_changed";
 }
 
-nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item& i)
+nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item& item)
 {
     nlohmann::json out;
-    out["what"] = timeline_event_label(tr, i.action);
-    out["when"] = tr.format_time(i.at);
-    out["lesson"] = !i.lesson_title.empty() ? i.lesson_title
-                    : i.lesson_id           ? std::to_string(*i.lesson_id)
-                    : i.lessons > 1         ? tr.plural(say("{n} lesson"), say("{n} lessons"), i.lessons)
-                                            : std::string();
-    if (i.access_until)
-        out["lesson"] = tr.text(say("ends {date}"), {{"date", tr.format_last_day(*i.access_until)}});
-    out["who"] = audit_actor_label(tr, i.actor);
-    out["why"] = i.action == "grant_failed" ? translate(tr, faults::describe_boomstream_error(i.reason))
-                                            : audit_reason_text(tr, i.reason);
+    out["what"] = timeline_event_label(tr, item.action);
+    out["when"] = tr.format_time(item.at);
+    out["lesson"] = !item.lesson_title.empty() ? item.lesson_title
+                    : item.lesson_id           ? std::to_string(*item.lesson_id)
+                    : item.lessons > 1 ? tr.plural(say("{n} lesson"), say("{n} lessons"), item.lessons)
+                                       : std::string();
+    if (item.access_until)
+        out["lesson"] = tr.text(say("ends {date}"), {{"date", tr.format_last_day(*item.access_until)}});
+    out["who"] = audit_actor_label(tr, item.actor);
+    out["why"] = item.action == "grant_failed" ? translate(tr, faults::describe_boomstream_error(item.reason))
+                                               : audit_reason_text(tr, item.reason);
     return out;
 }
 

@@ -13,17 +13,17 @@
 namespace coursegate::web_gateway {
 namespace {
 
-std::string describe_batch(const page_translator& tr, const undoable_batch& b)
+std::string describe_batch(const page_translator& tr, const undoable_batch& batch)
 {
-    const values args{{"whom", name_or_email("", b.email)}, {"when", tr.time_ago(b.at)}};
-    if (!b.opens)
+    const values args{{"whom", name_or_email("", batch.email)}, {"when", tr.time_ago(batch.at)}};
+    if (!batch.opens)
         return tr.plural(say("{n} lesson was locked manually for {whom}, {when}."),
-            say("{n} lessons were locked manually for {whom}, {when}."), b.lessons, args);
+            say("{n} lessons were locked manually for {whom}, {when}."), batch.lessons, args);
     auto out = tr.plural(say("{n} lesson was unlocked manually for {whom}, {when}."),
-        say("{n} lessons were unlocked manually for {whom}, {when}."), b.lessons, args);
-    if (b.is_course_paused)
+        say("{n} lessons were unlocked manually for {whom}, {when}."), batch.lessons, args);
+    if (batch.is_course_paused)
         out += " " + tr.text(say("New videos play only after you resume the course."));
-    else if (b.lacks_video)
+    else if (batch.lacks_video)
         out += " " + tr.text(say("A lesson without a video has nothing to play until you add one."));
     return out;
 }
@@ -33,10 +33,10 @@ std::string describe_batch(const page_translator& tr, const undoable_batch& b)
 nlohmann::json undoable_batches_json(const page_translator& tr, const std::vector<undoable_batch>& all)
 {
     auto out = nlohmann::json::array();
-    for (const auto& b : all) {
+    for (const auto& batch : all) {
         nlohmann::json one;
-        one["batch_id"] = base::to_string(b.batch_id);
-        one["what_was_done"] = describe_batch(tr, b);
+        one["batch_id"] = base::to_string(batch.batch_id);
+        one["what_was_done"] = describe_batch(tr, batch);
         out.push_back(std::move(one));
     }
     return out;

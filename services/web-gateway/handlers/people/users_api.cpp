@@ -33,24 +33,24 @@ nlohmann::json created_user_json(const created_user& made)
     return out;
 }
 
-nlohmann::json student_json(const student_record& s)
+nlohmann::json student_json(const student_record& student)
 {
-    auto out = json_of(s.user);
-    out["telegram_username"] = s.telegram_username;
-    out["created_by"] = s.created_by.empty() ? nlohmann::json() : nlohmann::json(s.created_by);
-    out["courses"] = s.courses;
+    auto out = json_of(student.user);
+    out["telegram_username"] = student.telegram_username;
+    out["created_by"] = student.created_by.empty() ? nlohmann::json() : nlohmann::json(student.created_by);
+    out["courses"] = student.courses;
     return out;
 }
 
-nlohmann::json lessons_json(const student_snapshot& snapshot, const student_course& c,
+nlohmann::json lessons_json(const student_snapshot& snapshot, const student_course& enrolled_course,
     const texts::localizer& tr, const site::reader& student)
 {
     const auto day = [&](base::time_point at) { return site::format_iso_date(at, student); };
     nlohmann::json out;
-    out["course_id"] = c.course.id;
-    out["title"] = c.course.name();
+    out["course_id"] = enrolled_course.course.id;
+    out["title"] = enrolled_course.course.name();
     out["lessons"] = nlohmann::json::array();
-    for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+    for_each_lesson(snapshot, enrolled_course, [&](const visible_lesson& lesson) {
         out["lessons"].push_back({{"lesson_id", lesson.trail.lesson.id}, {"title", lesson.trail.lesson.title},
             {"state", json_of(lesson.seen)}, {"stage", to_string(lesson.at)},
             {"unlock_not_before", json_of(lesson.trail.current_verdict.not_before)},
@@ -59,18 +59,18 @@ nlohmann::json lessons_json(const student_snapshot& snapshot, const student_cour
     return out;
 }
 
-nlohmann::json timeline_entry_json(const timeline_item& i)
+nlohmann::json timeline_entry_json(const timeline_item& item)
 {
-    return {{"at", base::to_iso8601(i.at)}, {"action", i.action},
-        {"actor", i.by_somebody ? nlohmann::json(i.actor) : nlohmann::json()}, {"reason", i.reason},
-        {"course_id", json_of(i.course_id)}, {"lesson_id", json_of(i.lesson_id)}};
+    return {{"at", base::to_iso8601(item.at)}, {"action", item.action},
+        {"actor", item.by_somebody ? nlohmann::json(item.actor) : nlohmann::json()}, {"reason", item.reason},
+        {"course_id", json_of(item.course_id)}, {"lesson_id", json_of(item.lesson_id)}};
 }
 
 // "1767323045678901.1.4711"
-std::string encode_timeline_cursor(const timeline_item& i)
+std::string encode_timeline_cursor(const timeline_item& item)
 {
-    return std::to_string(i.at.time_since_epoch().count()) + (i.by_somebody ? ".1." : ".0.") +
-           std::to_string(i.id);
+    return std::to_string(item.at.time_since_epoch().count()) + (item.by_somebody ? ".1." : ".0.") +
+           std::to_string(item.id);
 }
 
 std::optional<timeline_cursor> parse_timeline_cursor(const std::optional<std::string>& cursor)
@@ -134,7 +134,7 @@ async::task<http::response> list_users_route(gateway& app, api_call& call)
     const auto searcher = filter.search.empty() ? std::string() : caller_limit_key(call);
     const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
     const auto found = co_await app.db.transact(body);
-    const auto cursor = [](const student_record& s) { return cursor_after(s.user.id); };
+    const auto cursor = [](const student_record& student) { return cursor_after(student.user.id); };
     co_return http::response::json(200, list_response("users", found, limit, student_json, cursor));
 }
 

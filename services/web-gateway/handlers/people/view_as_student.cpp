@@ -38,19 +38,19 @@ async::task<http::response> view_as_student_page(gateway& app, http::request& re
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
     const auto own_page = app.urls.link_stepik_url(); // would link the viewer's own account
     course_views.link.clear();
-    std::erase_if(
-        course_views.courses, [&](const course_view& c) { return !rights_of(who).can_view(c.course_id); });
+    std::erase_if(course_views.courses,
+        [&](const course_view& course) { return !rights_of(who).can_view(course.course_id); });
     select_course(course_views, course_id);
-    const auto show_to_staff = [&](lesson_view& l) {
-        l.path = lesson_path(student, l.course_id, l.lesson_id);
-        if (l.link == own_page || l.link == courses::connect_stepik_path)
-            l.link.clear();
+    const auto show_to_staff = [&](lesson_view& lesson) {
+        lesson.path = lesson_path(student, lesson.course_id, lesson.lesson_id);
+        if (lesson.link == own_page || lesson.link == courses::connect_stepik_path)
+            lesson.link.clear();
     };
-    for (auto& c : course_views.courses) {
-        c.can_refresh_progress = false;
-        if (c.card)
-            show_to_staff(c.card->lesson);
-        for (auto& m : c.modules)
+    for (auto& course : course_views.courses) {
+        course.can_refresh_progress = false;
+        if (course.card)
+            show_to_staff(course.card->lesson);
+        for (auto& m : course.modules)
             std::for_each(m.lessons.begin(), m.lessons.end(), show_to_staff);
     }
     course_views.next.reset();

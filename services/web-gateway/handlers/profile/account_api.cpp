@@ -62,24 +62,26 @@ account_changes parse_account_changes(const http::request& request)
     return out;
 }
 
-nlohmann::json key_json(const listed_api_key& k)
+nlohmann::json key_json(const listed_api_key& key)
 {
     nlohmann::json out;
-    out["key_id"] = base::to_string(k.key_id);
-    out["name"] = k.name;
-    out["hint"] = k.hint;
-    out["scopes"] = k.scopes;
-    out["created_at"] = base::to_iso8601(k.created_at);
-    out["expires_at"] = json_of(k.expires_at);
-    out["last_used_at"] = json_of(k.last_used_at);
+    out["key_id"] = base::to_string(key.key_id);
+    out["name"] = key.name;
+    out["hint"] = key.hint;
+    out["scopes"] = key.scopes;
+    out["created_at"] = base::to_iso8601(key.created_at);
+    out["expires_at"] = json_of(key.expires_at);
+    out["last_used_at"] = json_of(key.last_used_at);
     return out;
 }
 
-nlohmann::json session_json(const listed_session& s)
+nlohmann::json session_json(const listed_session& session)
 {
-    return {{"session_id", base::to_string(s.session_id)}, {"signed_in_by", s.signed_in_by},
-        {"created_at", base::to_iso8601(s.created_at)}, {"last_seen_at", base::to_iso8601(s.last_seen_at)},
-        {"expires_at", base::to_iso8601(s.expires_at)}, {"device", s.user_agent}, {"address", s.address}};
+    return {{"session_id", base::to_string(session.session_id)}, {"signed_in_by", session.signed_in_by},
+        {"created_at", base::to_iso8601(session.created_at)},
+        {"last_seen_at", base::to_iso8601(session.last_seen_at)},
+        {"expires_at", base::to_iso8601(session.expires_at)}, {"device", session.user_agent},
+        {"address", session.address}};
 }
 
 request_error account_deleted_error()
@@ -89,12 +91,12 @@ request_error account_deleted_error()
 
 nlohmann::json load_account_json(db::transaction& tx, const base::uuid& user_id)
 {
-    const auto u = find_user(tx, user_id);
-    const auto p = load_profile(tx, user_id);
-    if (!u || !p)
+    const auto account = find_user(tx, user_id);
+    const auto profile = load_profile(tx, user_id);
+    if (!account || !profile)
         throw account_deleted_error();
-    auto out = json_of(*u);
-    out["time_zone"] = p->time_zone;
+    auto out = json_of(*account);
+    out["time_zone"] = profile->time_zone;
     const auto notifications = load_notification_settings(tx, user_id);
     out["notifications"] = json_of(notifications);
     for (const auto& topic : slices::notification_topics())
@@ -173,12 +175,12 @@ async::task<http::response> my_sessions_route(gateway& app, http::request& reque
     query.reject_unread_fields();
     const auto found = co_await app.db.transact(
         [&](db::transaction& tx) { return list_sessions(tx, who.user_id, before, limit + 1); });
-    const auto shape = [&](const listed_session& s) {
-        auto out = session_json(s);
-        out["is_current"] = s.session_id == who.session_id;
+    const auto shape = [&](const listed_session& session) {
+        auto out = session_json(session);
+        out["is_current"] = session.session_id == who.session_id;
         return out;
     };
-    const auto cursor = [](const listed_session& s) { return cursor_after(s.session_id); };
+    const auto cursor = [](const listed_session& session) { return cursor_after(session.session_id); };
     co_return http::response::json(200, list_response("sessions", found, limit, shape, cursor));
 }
 

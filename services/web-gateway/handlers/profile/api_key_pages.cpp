@@ -35,22 +35,23 @@ struct api_key_feedback
     std::string done;
 };
 
-nlohmann::json api_key_row_json(const page_translator& tr, const listed_api_key& k)
+nlohmann::json api_key_row_json(const page_translator& tr, const listed_api_key& key)
 {
     nlohmann::json out;
-    out["key_id"] = base::to_string(k.key_id);
-    out["name"] = k.name;
-    out["hint"] = k.hint;
-    out["revoke"] = tr.text(say("Revoke {name}"), {{"name", k.name}});
+    out["key_id"] = base::to_string(key.key_id);
+    out["name"] = key.name;
+    out["hint"] = key.hint;
+    out["revoke"] = tr.text(say("Revoke {name}"), {{"name", key.name}});
     out["may"] = nlohmann::json::array();
     for (const auto& s : all_api_scopes())
-        if (k.scopes.contains(s.name))
+        if (key.scopes.contains(s.name))
             out["may"].push_back({{"text", tr.text(s.title)}});
-    out["used"] = k.last_used_at ? tr.text(say("last used {when}"), {{"when", tr.time_ago(*k.last_used_at)}})
-                                 : tr.text(say("never used"));
-    if (k.expires_at)
-        out["until"] = tr.text(k.expired ? say("expired on {day}") : say("expires on {day}"),
-            {{"day", tr.format_day(*k.expires_at)}});
+    out["used"] = key.last_used_at
+                      ? tr.text(say("last used {when}"), {{"when", tr.time_ago(*key.last_used_at)}})
+                      : tr.text(say("never used"));
+    if (key.expires_at)
+        out["until"] = tr.text(key.expired ? say("expired on {day}") : say("expires on {day}"),
+            {{"day", tr.format_day(*key.expires_at)}});
     else
         out["until"] = tr.text(say("never expires"));
     return out;
@@ -84,14 +85,14 @@ async::task<http::response> render_api_keys_page(gateway& app, const visitor& wh
     co_return app.pages.render("api_keys", data, tr.seen_by, feedback.error.empty() ? 200 : 422);
 }
 
-new_api_key parse_new_api_key(form& f, const visitor& who)
+new_api_key parse_new_api_key(form& submitted, const visitor& who)
 {
     new_api_key out;
     out.user_id = who.user_id;
     out.key_id = base::new_uuid();
-    out.name = validate_line(f.text("name"), "name", max_key_name_length, 1);
+    out.name = validate_line(submitted.text("name"), "name", max_key_name_length, 1);
     const auto on_offer = available_scopes(who);
-    for (const auto& name : f.checked_boxes("scope-")) {
+    for (const auto& name : submitted.checked_boxes("scope-")) {
         const auto is_it = [&name](const slices::api_scope& s) { return s.name == name; };
         if (std::none_of(on_offer.begin(), on_offer.end(), is_it))
             throw invalid("scope", "Unknown scope.");
@@ -99,7 +100,7 @@ new_api_key parse_new_api_key(form& f, const visitor& who)
     }
     if (out.scopes.empty())
         throw request_error(error_kind::invalid, slug::missing_field, "Select at least one scope.", "scope");
-    if (const auto days = f.text("days"); !days.empty())
+    if (const auto days = submitted.text("days"); !days.empty())
         out.days = static_cast<int>(validate_number(days, "days", 1, 3650));
     return out;
 }
@@ -124,10 +125,10 @@ async::task<http::response> create_api_key_form(gateway& app, http::request& req
         co_return std::move(*elsewhere);
     stored_response made;
     auto work = [&]() -> async::task<void> {
-        auto f = submitted_form(request);
-        const auto call = form_idempotency_key(who, request, f);
-        auto params = parse_new_api_key(f, who);
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        const auto call = form_idempotency_key(who, request, submitted);
+        auto params = parse_new_api_key(submitted, who);
+        submitted.reject_unread_fields();
         const auto key = std::string(api_key_prefix) + generate_token();
         params.hint = api_key_hint(key);
         params.key_hash = base::sha256(key);

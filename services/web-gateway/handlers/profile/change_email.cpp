@@ -48,15 +48,15 @@ async::task<email_recipient> load_email_status(gateway& app, const visitor& who)
 }
 
 http::response render_email_page(const gateway& app, const visitor& who, const email_recipient& own,
-    const email_feedback& s, int status = 200)
+    const email_feedback& feedback, int status = 200)
 {
     nlohmann::json data;
     data["email"] = display_email(who.email);
     data["is_verified"] = own.is_verified;
     data["opens"] = own.can_sign_in;
-    data["error"] = s.error;
-    data["done"] = s.done;
-    data["typed"] = s.entered;
+    data["error"] = feedback.error;
+    data["done"] = feedback.done;
+    data["typed"] = feedback.entered;
     return app.pages.render("change_email", data, reader_of(who), status);
 }
 
@@ -68,14 +68,14 @@ std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx
     const auto asked = load_sign_in_state(tx, asker, "");
     if (const auto wait = lockout_remaining(asked.failures, asked.now))
         return wait;
-    const auto s = load_sign_in_state(tx, mailbox, email);
-    if (const auto wait = lockout_remaining(s.failures, s.now))
+    const auto state = load_sign_in_state(tx, mailbox, email);
+    if (const auto wait = lockout_remaining(state.failures, state.now))
         return wait;
     record_sign_in_failure(tx, asker); // each email counts, so nobody can flood other people's mailboxes
     record_sign_in_failure(tx, mailbox);
     const bool is_own = base::to_lower(email) == base::to_lower(who.email);
-    if (!is_email_available(tx, email, who.user_id) && !is_own && s.user_id)
-        queue_account_email(tx, app.keys, *s.user_id, "email_taken", {}, {}, {}, mailbox.source);
+    if (!is_email_available(tx, email, who.user_id) && !is_own && state.user_id)
+        queue_account_email(tx, app.keys, *state.user_id, "email_taken", {}, {}, {}, mailbox.source);
     else {
         save_email_link(tx, who.user_id, email, base::sha256(token));
         queue_account_email(

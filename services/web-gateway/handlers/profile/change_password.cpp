@@ -57,14 +57,14 @@ struct password_change_input
 
 password_change_input parse_password_change(const http::request& request)
 {
-    auto f = submitted_form(request);
+    auto submitted = submitted_form(request);
     password_change_input out;
-    out.current = base::secret(f.text_or("now", ""));
-    out.password = f.text("password");
-    out.confirmation = f.text("again");
-    out.kept_methods = parse_kept_methods(f);
+    out.current = base::secret(submitted.text_or("now", ""));
+    out.password = submitted.text("password");
+    out.confirmation = submitted.text("again");
+    out.kept_methods = parse_kept_methods(submitted);
     out.kept_methods.insert("password"); // the new password
-    f.reject_unread_fields();
+    submitted.reject_unread_fields();
     return out;
 }
 

@@ -14,11 +14,12 @@ struct on_name_entered
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const events::name_entered& e, events::message_context&) const
+    async::task<events::verdict> operator()(const events::name_entered& event, events::message_context&) const
     {
         actor by;
-        by.who = audit_user_name(e.user_id);
-        co_await db.transact([&](db::transaction& tx) { set_missing_name(tx, by, e.user_id, e.name); });
+        by.who = audit_user_name(event.user_id);
+        co_await db.transact(
+            [&](db::transaction& tx) { set_missing_name(tx, by, event.user_id, event.name); });
         co_return events::verdict::ack();
     }
 };

@@ -71,17 +71,17 @@ struct form_feedback
 };
 
 nlohmann::json profile_json(
-    const gateway& app, const visitor& who, const page_translator& tr, const profile_details& f)
+    const gateway& app, const visitor& who, const page_translator& tr, const profile_details& details)
 {
     nlohmann::json out;
-    out["has_stepik"] = f.has_stepik;
-    out["has_telegram"] = f.has_telegram;
+    out["has_stepik"] = details.has_stepik;
+    out["has_telegram"] = details.has_telegram;
     out["has_bot"] = !app.urls.telegram_bot.empty();
     out["site"] = app.urls.site + "/profile";
     out["email"] = display_email(who.email);
-    out["phone"] = f.phone ? "+" + *f.phone : std::string();
+    out["phone"] = details.phone ? "+" + *details.phone : std::string();
     out["mails"] = app.passwords.can_send_email();
-    out["is_unconfirmed"] = !f.email_can_sign_in && app.passwords.can_send_email_to(who.email);
+    out["is_unconfirmed"] = !details.email_can_sign_in && app.passwords.can_send_email_to(who.email);
     out["first_name"] = who.first_name;
     out["last_name"] = who.last_name;
     out["own_languages"] = {select_option_json("ru", "Русский", who.language == "ru"),
@@ -101,25 +101,25 @@ nlohmann::json profile_json(
         zones.push_back(select_option_json(zone, zone, zone == own_zone && !is_city));
     for (const auto& topic : slices::notification_topics())
         out["topics"].push_back({{"value", topic.name}, {"label", tr.text(topic.title)},
-            {"is_enabled", !f.notifications.muted_topics.contains(topic.name)}});
-    out["by_email"] = f.notifications.by_email;
-    out["wants_offers"] = f.notifications.wants_offers;
+            {"is_enabled", !details.notifications.muted_topics.contains(topic.name)}});
+    out["by_email"] = details.notifications.by_email;
+    out["wants_offers"] = details.notifications.wants_offers;
     std::string sellers;
-    for (const auto& name : f.sellers)
+    for (const auto& name : details.sellers)
         sellers += (sellers.empty() ? "" : ", ") + name;
     out["sellers"] = sellers;
-    out["by_telegram"] = f.notifications.by_telegram;
-    out["quiet_from"] = f.notifications.quiet_from.value_or("");
-    out["quiet_to"] = f.notifications.quiet_to.value_or("");
+    out["by_telegram"] = details.notifications.by_telegram;
+    out["quiet_from"] = details.notifications.quiet_from.value_or("");
+    out["quiet_to"] = details.notifications.quiet_to.value_or("");
     out["sessions"] = nlohmann::json::array();
-    for (const auto& s : f.sessions) {
+    for (const auto& session : details.sessions) {
         nlohmann::json one;
-        one["session_id"] = base::to_string(s.session_id);
-        one["device"] = browser_display_name(s.user_agent);
-        one["is_current"] = s.session_id == who.session_id;
-        one["method"] = tr.text(sign_in_method_label(s.signed_in_by));
-        one["seen"] = tr.text(say("last active {when}"), {{"when", tr.time_ago(s.last_seen_at)}});
-        one["address"] = s.address;
+        one["session_id"] = base::to_string(session.session_id);
+        one["device"] = browser_display_name(session.user_agent);
+        one["is_current"] = session.session_id == who.session_id;
+        one["method"] = tr.text(sign_in_method_label(session.signed_in_by));
+        one["seen"] = tr.text(say("last active {when}"), {{"when", tr.time_ago(session.last_seen_at)}});
+        one["address"] = session.address;
         out["sessions"].push_back(std::move(one));
     }
     return out;
@@ -134,10 +134,10 @@ async::task<nlohmann::json> load_profile_page_data(
             last.notifications ? *last.notifications : load_notification_settings(tx, who.user_id);
         out.sellers = list_sellers_with_consent(tx, who.user_id);
         out.sessions = list_sessions(tx, who.user_id);
-        if (auto u = find_user(tx, who.user_id)) {
-            out.phone = std::move(u->phone);
-            out.has_stepik = u->stepik_user_id.has_value();
-            out.has_telegram = u->telegram_id.has_value();
+        if (auto account = find_user(tx, who.user_id)) {
+            out.phone = std::move(account->phone);
+            out.has_stepik = account->stepik_user_id.has_value();
+            out.has_telegram = account->telegram_id.has_value();
         }
         if (app.passwords.can_send_email_to(who.email))
             out.email_can_sign_in = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
@@ -199,30 +199,30 @@ bool is_time_of_day(std::string_view text)
 
 user_profile parse_profile_form(const http::request& request)
 {
-    auto f = submitted_form(request);
+    auto submitted = submitted_form(request);
     user_profile out;
-    out.first_name = f.text("first_name");
-    out.last_name = f.text("last_name");
-    out.language = f.text("language");
-    out.time_zone = f.text("time_zone");
-    f.reject_unread_fields();
+    out.first_name = submitted.text("first_name");
+    out.last_name = submitted.text("last_name");
+    out.language = submitted.text("language");
+    out.time_zone = submitted.text("time_zone");
+    submitted.reject_unread_fields();
     return out;
 }
 
 // A box that is not selected is not sent.
 notification_settings parse_notification_form(const http::request& request)
 {
-    auto f = submitted_form(request);
+    auto submitted = submitted_form(request);
     notification_settings out;
-    out.by_email = f.text_or("by_email", "") == "on";
-    out.by_telegram = f.text_or("by_telegram", "") == "on";
-    out.wants_offers = f.text_or("wants_offers", "") == "on";
+    out.by_email = submitted.text_or("by_email", "") == "on";
+    out.by_telegram = submitted.text_or("by_telegram", "") == "on";
+    out.wants_offers = submitted.text_or("wants_offers", "") == "on";
     for (const auto& topic : slices::notification_topics())
-        if (f.text_or(("topic_" + topic.name).c_str(), "") != "on")
+        if (submitted.text_or(("topic_" + topic.name).c_str(), "") != "on")
             out.muted_topics.insert(topic.name);
-    const auto from = f.text("quiet_from");
-    const auto to = f.text("quiet_to");
-    f.reject_unread_fields();
+    const auto from = submitted.text("quiet_from");
+    const auto to = submitted.text("quiet_to");
+    submitted.reject_unread_fields();
     if (!from.empty())
         out.quiet_from = from;
     if (!to.empty())

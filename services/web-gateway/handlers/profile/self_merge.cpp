@@ -51,8 +51,8 @@ std::optional<merge_plan> plan_self_merge(
                             : choose_merge_target(tx, who.user_id, other->user_id);
     auto plan = plan_merge(tx, target, target == who.user_id ? other->user_id : who.user_id, authority);
     // The dropped ID could earn its lessons again, and pass them to one friend's account after another.
-    const auto has_stepik = [&](const user& u) {
-        return u.stepik_user_id && is_verified_stepik_account(tx, *u.stepik_user_id);
+    const auto has_stepik = [&](const user& account) {
+        return account.stepik_user_id && is_verified_stepik_account(tx, *account.stepik_user_id);
     };
     if (has_stepik(plan.target) && has_stepik(plan.source))
         throw request_error(
@@ -125,10 +125,10 @@ async::task<http::response> self_merge_form(gateway& app, http::request& request
 {
     const std::string path(self_merge_path);
     require_fresh_sign_in(who, path);
-    auto f = submitted_form(request);
-    const auto shown_to_leave = f.text("from");
-    const auto next = f.text_or("next", "");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto shown_to_leave = submitted.text("from");
+    const auto next = submitted.text_or("next", "");
+    submitted.reject_unread_fields();
     const auto other = read_other_account(app, request, who);
     const auto token = generate_token();
     auto session = prepare_session(request, token, who.auth.signed_in_by);

@@ -15,11 +15,11 @@ constexpr int max_includes_per_page = 8;
 const upstream_daemon* daemon_of_include(
     const upstream_client& all, const std::string& target, const visitor& who)
 {
-    const auto is_open = [&](const slices::route& r) {
-        return r.method == "GET" && !r.fresh &&
-               slices::patterns_overlap(r.path, target.substr(0, target.find('?'))) &&
-               (r.open_to == slices::audience::anybody ||
-                   (r.open_to == slices::audience::students && who.is_authenticated()));
+    const auto is_open = [&](const slices::route& route) {
+        return route.method == "GET" && !route.fresh &&
+               slices::patterns_overlap(route.path, target.substr(0, target.find('?'))) &&
+               (route.open_to == slices::audience::anybody ||
+                   (route.open_to == slices::audience::students && who.is_authenticated()));
     };
     for (const auto& daemon : all.daemons())
         if (std::ranges::any_of(daemon.routes, is_open))

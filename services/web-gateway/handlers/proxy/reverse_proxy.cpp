@@ -300,16 +300,17 @@ async::task<std::optional<body_sender>> identify_webhook_sender(
 
 // ---- The table ----
 
-access_level access_level_of(const slices::route& r)
+access_level access_level_of(const slices::route& route)
 {
-    if (r.scope.empty()) // no key is accepted
+    if (route.scope.empty()) // no key is accepted
         return access_level::daemons;
     for (const auto& s : slices::all())
         for (const auto& scope : s.scopes)
-            if (scope.name == r.scope)
+            if (scope.name == route.scope)
                 return scope.open_to == slices::audience::students ? access_level::any_user
                                                                    : access_level::any_staff;
-    throw std::logic_error(r.path + " requires the scope '" + r.scope + "', which no slice.json declares");
+    throw std::logic_error(
+        route.path + " requires the scope '" + route.scope + "', which no slice.json declares");
 }
 
 page_handler make_upstream_page(const upstream_route_ptr& to, decltype(&proxy_page) proxy)
@@ -354,18 +355,18 @@ guarded_handler make_proxy_handler(gateway& app, const upstream_route_ptr& to)
     throw std::logic_error("unhandled route audience");
 }
 
-std::size_t body_limit_of(const slices::route& r)
+std::size_t body_limit_of(const slices::route& route)
 {
-    if (r.open_to == slices::audience::providers)
-        return r.body_limit > 0 ? std::min(r.body_limit, provider_body_limit) : provider_body_limit;
-    if (r.body_limit > 0)
-        return r.body_limit;
-    return r.open_to == slices::audience::anybody ? anonymous_proxy_body_limit : user_body_limit;
+    if (route.open_to == slices::audience::providers)
+        return route.body_limit > 0 ? std::min(route.body_limit, provider_body_limit) : provider_body_limit;
+    if (route.body_limit > 0)
+        return route.body_limit;
+    return route.open_to == slices::audience::anybody ? anonymous_proxy_body_limit : user_body_limit;
 }
 
-http::route make_route(gateway& app, const slices::route& r, std::string pattern, guarded_handler target)
+http::route make_route(gateway& app, const slices::route& route, std::string pattern, guarded_handler target)
 {
-    return {r.method, std::move(pattern), std::move(target.handler), body_limit_of(r), {},
+    return {route.method, std::move(pattern), std::move(target.handler), body_limit_of(route), {},
         body_check_for_senders(app, std::move(target.find_sender))};
 }
 
@@ -373,21 +374,21 @@ http::route make_route(gateway& app, const slices::route& r, std::string pattern
 void add_mini_app_routes(gateway& app, const upstream_route_ptr& to, std::vector<http::route>& out)
 {
     const auto show = make_upstream_page(to, proxy_mini_app_fragment);
-    const auto& r = to->route;
-    const bool is_page = r.method == "GET";
+    const auto& route = to->route;
+    const bool is_page = route.method == "GET";
     if (is_page)
-        out.push_back({"GET", "/app" + r.path,
+        out.push_back({"GET", "/app" + route.path,
             [&app](http::request& request) { return app_shell(app, request); }, anonymous_proxy_body_limit});
-    out.push_back(
-        make_route(app, r, (is_page ? "/app/parts" : "/app") + r.path, with_mini_app_auth(app, show)));
+    out.push_back(make_route(
+        app, route, (is_page ? "/app/parts" : "/app") + route.path, with_mini_app_auth(app, show)));
 }
 
 void require_no_route_conflict(
-    const std::vector<http::route>& own, const upstream_daemon& daemon, const slices::route& r)
+    const std::vector<http::route>& own, const upstream_daemon& daemon, const slices::route& route)
 {
     for (const auto& mine : own)
-        if (slices::patterns_overlap(mine.pattern, r.path))
-            throw std::logic_error("services/" + daemon.name + "/slice.json: the path '" + r.path +
+        if (slices::patterns_overlap(mine.pattern, route.path))
+            throw std::logic_error("services/" + daemon.name + "/slice.json: the path '" + route.path +
                                    "' conflicts with the route '" + mine.pattern + "' of web-gateway");
 }
 
@@ -400,14 +401,15 @@ async::task<std::vector<health_section>> fetch_health_sections(
     if (app.upstreams == nullptr)
         co_return out;
     for (const auto& daemon : app.upstreams->daemons())
-        for (const auto& e : daemon.navigation) {
-            if (e.place != slices::menu_location::health || !may_open_menu_entry(who, e))
+        for (const auto& entry : daemon.navigation) {
+            if (entry.place != slices::menu_location::health || !may_open_menu_entry(who, entry))
                 continue;
             auto reader = who;
-            reader.route_needs = e.needs;
+            reader.route_needs = entry.needs;
             out.push_back({daemon.name});
             try {
-                auto response = co_await fetch_fragment(app, request, reader, *app.upstreams, daemon, e.path);
+                auto response =
+                    co_await fetch_fragment(app, request, reader, *app.upstreams, daemon, entry.path);
                 if (response.part && response.rest.status == 200)
                     out.back().html = std::move(response.part->body);
             }
@@ -424,15 +426,15 @@ std::vector<http::route> with_upstream_routes(
     app.upstreams = &upstreams;
     std::vector<http::route> out;
     for (const auto& daemon : upstreams.daemons())
-        for (const auto& r : daemon.routes) {
-            require_no_route_conflict(own, daemon, r);
-            const auto to = std::make_shared<const upstream_route>(upstream_route{upstreams, daemon, r});
-            out.push_back(make_route(app, r, r.path, make_proxy_handler(app, to)));
-            if (is_legacy_api_path(r.path))
+        for (const auto& route : daemon.routes) {
+            require_no_route_conflict(own, daemon, route);
+            const auto to = std::make_shared<const upstream_route>(upstream_route{upstreams, daemon, route});
+            out.push_back(make_route(app, route, route.path, make_proxy_handler(app, to)));
+            if (is_legacy_api_path(route.path))
                 use_legacy_errors(out.back());
-            if (r.app)
+            if (route.app)
                 add_mini_app_routes(app, to, out);
-            if (r.role == slices::page_role::shop && r.open_to == slices::audience::anybody)
+            if (route.role == slices::page_role::shop && route.open_to == slices::audience::anybody)
                 for (auto& home : own)
                     if (home.method == "GET" && home.pattern == "/")
                         home.handler = [&app, to, plain = home.handler](http::request& request) {

@@ -27,12 +27,12 @@ std::vector<upstream_daemon> configured_upstreams(const std::vector<slices::slic
     const std::map<std::string, std::string>& urls, const std::vector<daemon_token>& tokens)
 {
     std::vector<upstream_daemon> out;
-    for (const auto& s : all) {
-        const auto url = urls.find(s.service);
-        const auto is_its = [&](const daemon_token& t) { return t.daemon == s.service; };
+    for (const auto& slice : all) {
+        const auto url = urls.find(slice.service);
+        const auto is_its = [&](const daemon_token& t) { return t.daemon == slice.service; };
         const auto token = std::find_if(tokens.begin(), tokens.end(), is_its);
         if (url != urls.end() && token != tokens.end())
-            out.push_back({s.service, url->second, token->token, s.routes, s.navigation});
+            out.push_back({slice.service, url->second, token->token, slice.routes, slice.navigation});
     }
     return out;
 }

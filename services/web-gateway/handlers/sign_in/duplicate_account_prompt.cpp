@@ -100,14 +100,14 @@ http::response unlinked_telegram_page(
 async::task<http::response> add_sign_in_method_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
-    const auto w = parse_provider(request.query.get("method").value_or(""));
+    const auto provider = parse_provider(request.query.get("method").value_or(""));
     const auto linked = co_await app.db.transact(
         [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); });
-    if (!w || !enabled_providers(app).contains(*w) || linked.contains(*w))
+    if (!provider || !enabled_providers(app).contains(*provider) || linked.contains(*provider))
         co_return http::response::redirect(next);
     nlohmann::json data;
-    data["method"] = title_of(*w);
-    data["method_name"] = name_of(*w);
+    data["method"] = title_of(*provider);
+    data["method_name"] = name_of(*provider);
     data["next"] = next;
     co_return app.pages.render("add_sign_in_method", data, reader_of(who));
 }

@@ -52,10 +52,11 @@ email_form parse_email_form(const http::request& request)
     try {
         if (!is_form_type(request.headers.get("Content-Type").value_or("")))
             return {};
-        auto f = form::parse(request.body);
-        email_form out{f.text("csrf"), f.text_or("email", ""), f.text_or("next", ""), f.text_or("id", ""),
-            f.text_or("code", ""), f.text_or("token", ""), f.text_or("anew", "") == "on"};
-        f.reject_unread_fields();
+        auto submitted = form::parse(request.body);
+        email_form out{submitted.text("csrf"), submitted.text_or("email", ""), submitted.text_or("next", ""),
+            submitted.text_or("id", ""), submitted.text_or("code", ""), submitted.text_or("token", ""),
+            submitted.text_or("anew", "") == "on"};
+        submitted.reject_unread_fields();
         return out;
     }
     catch (const request_error&) {
@@ -92,8 +93,8 @@ http::response uncached_redirect(const std::string& path)
 std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const gateway& app,
     const http::request& request, const attempt_keys& keys, const email_sign_in& pending)
 {
-    const auto s = load_sign_in_state(tx, keys, "");
-    if (const auto wait = lockout_remaining(s.failures, s.now))
+    const auto state = load_sign_in_state(tx, keys, "");
+    if (const auto wait = lockout_remaining(state.failures, state.now))
         return wait;
     record_sign_in_failure(tx, keys);
     const auto digits = base::random_digits(email_code_digits);
@@ -102,24 +103,27 @@ std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const 
     secrets.link_hash = base::sha256(token);
     save_email_sign_in(tx, pending, secrets);
     queue_sign_in_email(tx, app.keys, pending.email, reader_of(request).language,
-        base::secret(digits + token), keys.source, s.now + email_code_ttl);
+        base::secret(digits + token), keys.source, state.now + email_code_ttl);
     return std::nullopt;
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
 // email, whose link works without the lost response.
-async::task<http::response> request_email_code(gateway& app, http::request& request, const email_form& f)
+async::task<http::response> request_email_code(
+    gateway& app, http::request& request, const email_form& submitted)
 {
-    if (const auto error_text = login_csrf_error(app, request, login_purpose, f.csrf); !error_text.empty())
+    if (const auto error_text = login_csrf_error(app, request, login_purpose, submitted.csrf);
+        !error_text.empty())
+        co_return co_await login_page_with_email_error(app, request, 403, submitted.email, submitted.next,
+            translate_for_request(app, request, error_text));
+    if (const auto problem = email_validation_message(app, request, submitted.email); !problem.empty())
         co_return co_await login_page_with_email_error(
-            app, request, 403, f.email, f.next, translate_for_request(app, request, error_text));
-    if (const auto problem = email_validation_message(app, request, f.email); !problem.empty())
-        co_return co_await login_page_with_email_error(app, request, 422, f.email, f.next, problem);
+            app, request, 422, submitted.email, submitted.next, problem);
     email_sign_in pending;
     pending.sign_in_id = base::new_uuid();
-    pending.email = normalized_email_or_empty(f.email);
-    pending.next = f.next.empty() ? std::string() : safe_redirect_path(f.next);
-    const auto keys = email_request_keys(app, request, f.email, "email_letter");
+    pending.email = normalized_email_or_empty(submitted.email);
+    pending.next = submitted.next.empty() ? std::string() : safe_redirect_path(submitted.next);
+    const auto keys = email_request_keys(app, request, submitted.email, "email_letter");
     auto mine = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
@@ -130,10 +134,11 @@ async::task<http::response> request_email_code(gateway& app, http::request& requ
     if (!wait)
         co_return uncached_redirect(
             with_next_param("/login/email?id=" + base::to_string(pending.sign_in_id), pending.next));
-    log_failed_sign_in(app, request, "email", "must_wait", f.email);
+    log_failed_sign_in(app, request, "email", "must_wait", submitted.email);
     const auto error = too_many_attempts_message(app, request, *wait) + " " +
                        translate_for_request(app, request, too_many_emails_text);
-    auto page = co_await login_page_with_email_error(app, request, 429, f.email, f.next, error);
+    auto page =
+        co_await login_page_with_email_error(app, request, 429, submitted.email, submitted.next, error);
     co_return with_retry_after(*wait, std::move(page));
 }
 
@@ -215,37 +220,39 @@ async::task<http::response> render_code_page(gateway& app, const http::request& 
 
 // The email has been used, perhaps in another tab, or has expired. The sign-in page leads a signed-in person on.
 async::task<http::response> handle_expired_code(
-    gateway& app, const http::request& request, const email_form& f)
+    gateway& app, const http::request& request, const email_form& submitted)
 {
-    if (const auto id = base::parse_uuid(f.id); id.has_value()) {
+    if (const auto id = base::parse_uuid(submitted.id); id.has_value()) {
         const auto token = derive_session_token(app, request, derive_link_token(app, *id));
         const bool is_in = co_await is_session_active(app, token);
         if (is_in) {
-            const auto first = co_await landing_path(app, token, f.next);
+            const auto first = co_await landing_path(app, token, submitted.next);
             co_return signed_in_response(token, first, "mail_link");
         }
     }
-    co_return uncached_redirect(with_next_param("/login", f.next));
+    co_return uncached_redirect(with_next_param("/login", submitted.next));
 }
 
-async::task<http::response> handle_code_page(gateway& app, http::request& request, const email_form& f)
+async::task<http::response> handle_code_page(
+    gateway& app, http::request& request, const email_form& submitted)
 {
-    const auto pending = co_await find_pending_sign_in(app, request, f.id);
+    const auto pending = co_await find_pending_sign_in(app, request, submitted.id);
     if (!pending)
-        co_return uncached_redirect(with_next_param("/login", f.next));
+        co_return uncached_redirect(with_next_param("/login", submitted.next));
     co_return co_await render_code_page(app, request, *pending, "", 200);
 }
 
 // A crash before COMMIT leaves the email unused and the attempt uncounted, and tells nothing about the code. After a
 // crash between COMMIT and the response, the same browser sends the form again and gets the session.
-async::task<http::response> verify_submitted_code(gateway& app, http::request& request, const email_form& f)
+async::task<http::response> verify_submitted_code(
+    gateway& app, http::request& request, const email_form& submitted)
 {
-    if (!login_csrf_error(app, request, login_purpose, f.csrf).empty())
-        co_return uncached_redirect(with_next_param("/login", f.next));
-    const auto pending = co_await find_pending_sign_in(app, request, f.id);
+    if (!login_csrf_error(app, request, login_purpose, submitted.csrf).empty())
+        co_return uncached_redirect(with_next_param("/login", submitted.next));
+    const auto pending = co_await find_pending_sign_in(app, request, submitted.id);
     if (!pending)
-        co_return co_await handle_expired_code(app, request, f);
-    auto digits = f.code;
+        co_return co_await handle_expired_code(app, request, submitted);
+    auto digits = submitted.code;
     std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
     if (digits.size() != email_code_digits) // no guess
         co_return co_await render_code_page(app, request, *pending, code_length_text, 422);
@@ -257,9 +264,9 @@ async::task<http::response> verify_submitted_code(gateway& app, http::request& r
     });
     if (tried.matching)
         co_return co_await redirect_after_verification(app, request, *tried.matching, is_in);
-    const auto still_open = co_await find_pending_sign_in(app, request, f.id);
+    const auto still_open = co_await find_pending_sign_in(app, request, submitted.id);
     if (!still_open) // the button was pressed twice
-        co_return co_await handle_expired_code(app, request, f);
+        co_return co_await handle_expired_code(app, request, submitted);
     log_failed_sign_in(app, request, "email", "wrong", pending->email);
     co_return co_await render_code_page(
         app, request, *pending, tried.may_try_again ? wrong_email_code_text : code_expired_text, 422);
@@ -280,23 +287,24 @@ async::task<http::response> handle_expired_link(
     co_return sign_in_error_page(app, request, 404, email_link_expired_text, "", next);
 }
 
-async::task<http::response> handle_link_page(gateway& app, http::request& request, const email_form& f)
+async::task<http::response> handle_link_page(
+    gateway& app, http::request& request, const email_form& submitted)
 {
     auto how = email_match_status::is_new;
     const auto pending = co_await app.db.transact([&](db::transaction& tx) {
-        auto found = find_email_sign_in_by_link(tx, base::sha256(f.token));
+        auto found = find_email_sign_in_by_link(tx, base::sha256(submitted.token));
         if (found)
             how = match_account_by_email(tx, found->email).status;
         return found;
     });
     if (!pending)
-        co_return co_await handle_expired_link(app, request, f.token);
+        co_return co_await handle_expired_link(app, request, submitted.token);
     const bool asks = needs_account_prompt(request, how);
     auto data = asks ? last_method_json(app, request, pending->next) : nlohmann::json::object();
     data["purpose"] = co_await sign_in_prompt_for(app, request, pending->next);
-    data["token"] = f.token;
+    data["token"] = submitted.token;
     data["email"] = pending->email;
-    data["here"] = "/login/email/link?token=" + f.token;
+    data["here"] = "/login/email/link?token=" + submitted.token;
     data["may_begin"] = how != email_match_status::is_reserved;
     const values args{{"email", pending->email}};
     data["unknown"] = app.pages.text(reader_of(request).language,
@@ -312,28 +320,29 @@ async::task<http::response> handle_link_page(gateway& app, http::request& reques
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the same browser
 // sends the form again and gets the session that was started.
-async::task<http::response> redeem_email_link(gateway& app, http::request& request, const email_form& f)
+async::task<http::response> redeem_email_link(
+    gateway& app, http::request& request, const email_form& submitted)
 {
-    if (!is_well_formed_token(f.token))
+    if (!is_well_formed_token(submitted.token))
         co_return app.pages.error_page(403, reader_of(request));
-    if (!login_csrf_error(app, request, login_purpose, f.csrf).empty())
-        co_return uncached_redirect("/login/email/link?token=" + f.token);
+    if (!login_csrf_error(app, request, login_purpose, submitted.csrf).empty())
+        co_return uncached_redirect("/login/email/link?token=" + submitted.token);
     std::optional<email_sign_in> pending;
     std::string next;
     const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
-        pending = find_email_sign_in_by_link(tx, base::sha256(f.token));
-        next = email_link_return_path(tx, base::sha256(f.token));
-        return pending && complete_email_sign_in(tx, app, request, *pending, f.creates_new_account);
+        pending = find_email_sign_in_by_link(tx, base::sha256(submitted.token));
+        next = email_link_return_path(tx, base::sha256(submitted.token));
+        return pending && complete_email_sign_in(tx, app, request, *pending, submitted.creates_new_account);
     });
     if (pending)
         co_return co_await redirect_after_verification(app, request, *pending, is_in);
-    const auto session_token = derive_session_token(app, request, f.token);
+    const auto session_token = derive_session_token(app, request, submitted.token);
     const bool was_in = co_await is_session_active(app, session_token);
     if (was_in) {
         const auto first = co_await landing_path(app, session_token, next);
         co_return signed_in_response(session_token, first, "mail_link");
     }
-    co_return co_await handle_expired_link(app, request, f.token);
+    co_return co_await handle_expired_link(app, request, submitted.token);
 }
 
 using email_step = async::task<http::response> (*)(gateway&, http::request&, const email_form&);
@@ -342,21 +351,21 @@ async::task<http::response> run_email_step(gateway& app, http::request& request,
 {
     if (!is_sign_in_method_enabled(app, "email"))
         co_return app.pages.error_page(404, reader_of(request));
-    auto f = parse_email_form(request);
+    auto submitted = parse_email_form(request);
     if (request.method != "POST") {
-        f.id = request.query.get("id").value_or("");
-        f.next = request.query.get("next").value_or("");
-        f.token = request.query.get("token").value_or("");
+        submitted.id = request.query.get("id").value_or("");
+        submitted.next = request.query.get("next").value_or("");
+        submitted.token = request.query.get("token").value_or("");
     }
     constexpr auto try_again = say("The account was just updated. Please try again.");
     try {
-        co_return co_await step(app, request, f);
+        co_return co_await step(app, request, submitted);
     }
     catch (const request_error&) { // another sign-in method made an account with this address meanwhile
-        co_return sign_in_error_page(app, request, 409, try_again, "", f.next);
+        co_return sign_in_error_page(app, request, 409, try_again, "", submitted.next);
     }
     catch (const db::constraint_violation&) {
-        co_return sign_in_error_page(app, request, 409, try_again, "", f.next);
+        co_return sign_in_error_page(app, request, 409, try_again, "", submitted.next);
     }
     catch (const async::busy&) {
         co_return with_retry_after(std::chrono::seconds(10), app.pages.error_page(503, reader_of(request)));

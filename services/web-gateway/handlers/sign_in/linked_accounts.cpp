@@ -74,18 +74,19 @@ async::task<http::response> linked_accounts_page(gateway& app, http::request& re
 // A crash before COMMIT leaves the account linked. After COMMIT the person sees the result at the next visit.
 async::task<http::response> unlink_identity_form(gateway& app, http::request& request, const visitor& who)
 {
-    const auto w = parse_provider(request.path_parameters.at("method"));
-    if (!w)
+    const auto provider = parse_provider(request.path_parameters.at("method"));
+    if (!provider)
         co_return app.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
     const auto by = who.as_actor(request);
     const enabled_sign_in_methods on{enabled_providers(app), is_sign_in_method_enabled(app, "password"),
         is_sign_in_method_enabled(app, "email")};
-    const auto done = co_await app.db.transact(
-        [&](db::transaction& tx) { return unlink_identity(tx, by, who.user_id, *w, on, who.session_id); });
+    const auto done = co_await app.db.transact([&](db::transaction& tx) {
+        return unlink_identity(tx, by, who.user_id, *provider, on, who.session_id);
+    });
     if (done == unlink_result::last_method)
         co_return render_message_page(app, reader_of(who), 409, unlink_failed_text, only_method_text,
-            "/profile/identities", title_of(*w));
+            "/profile/identities", title_of(*provider));
     co_return http::response::redirect("/profile/identities");
 }
 

@@ -73,10 +73,11 @@ browser_cookie identify_browser(const http::request& request)
     return {known ? *known : generate_token(), !known};
 }
 
-void set_browser_cookie(http::response& response, const browser_cookie& b)
+void set_browser_cookie(http::response& response, const browser_cookie& cookie)
 {
-    if (b.is_new)
-        response.headers.add("Set-Cookie", format_set_cookie(login_cookie, b.id, std::chrono::hours(24)));
+    if (cookie.is_new)
+        response.headers.add(
+            "Set-Cookie", format_set_cookie(login_cookie, cookie.id, std::chrono::hours(24)));
 }
 
 http::response render_login_form(const gateway& app, const http::request& request, std::string_view purpose,
@@ -197,12 +198,12 @@ async::task<throttled_attempt> begin_throttled_attempt(
     out.throttle = &app.user_limits.throttle;
     out.account = keys.account;
     out.is_known = keys.is_known;
-    for (const auto& n : http::networks_of(request.remote_address)) {
-        const auto free = sign_in_throttle::free_failures * n.times;
-        out.network = n.name;
+    for (const auto& network : http::networks_of(request.remote_address)) {
+        const auto free = sign_in_throttle::free_failures * network.times;
+        out.network = network.name;
         out.from.push_back(at == attempt_kind::email
-                               ? sign_in_throttle::network{"letters to " + n.name, emails * free}
-                               : sign_in_throttle::network{n.name, free});
+                               ? sign_in_throttle::network{"letters to " + network.name, emails * free}
+                               : sign_in_throttle::network{network.name, free});
     }
     sign_in_throttle::clock::duration delay{};
     if (!out.is_known)

@@ -31,7 +31,7 @@ struct browser_cookie
     bool is_new;
 };
 browser_cookie identify_browser(const http::request& request);
-void set_browser_cookie(http::response& response, const browser_cookie& b);
+void set_browser_cookie(http::response& response, const browser_cookie& cookie);
 
 // The `purpose` of the forms on the sign-in page.
 inline constexpr std::string_view login_purpose = "login_csrf";

@@ -13,9 +13,9 @@
 
 namespace coursegate::web_gateway {
 
-std::int64_t to_microseconds(base::time_point t)
+std::int64_t to_microseconds(base::time_point time)
 {
-    return std::chrono::duration_cast<std::chrono::microseconds>(t.time_since_epoch()).count();
+    return std::chrono::duration_cast<std::chrono::microseconds>(time.time_since_epoch()).count();
 }
 
 std::optional<other_account> read_other_account(

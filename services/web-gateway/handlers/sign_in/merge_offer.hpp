@@ -18,7 +18,7 @@ struct other_account
     std::string session_id{}; // in which it was proved; empty if it was the browser's previous sign-in
 };
 
-std::int64_t to_microseconds(base::time_point t);
+std::int64_t to_microseconds(base::time_point time);
 
 void remember_other_account(const gateway& app, const other_account& other, http::response& out);
 // Nullopt unless the proof is fresh.

@@ -126,43 +126,43 @@ async::task<http::response> handle_expired_attempt(
 }
 
 // True if the attempt has begun at "Confirm your identity".
-bool is_reauthentication(const sign_in_attempt& a)
+bool is_reauthentication(const sign_in_attempt& attempt)
 {
-    return !a.session_id && a.next == resume_path;
+    return !attempt.session_id && attempt.next == resume_path;
 }
 
 // Says why the attempt has failed, and leads back to where it began.
 http::response failed_attempt_response(const gateway& app, const http::request& request,
-    const sign_in_attempt& a, int status, std::string_view sentence)
+    const sign_in_attempt& attempt, int status, std::string_view sentence)
 {
-    if (is_reauthentication(a))
+    if (is_reauthentication(attempt))
         return reauth_failed_redirect(
-            a.provider, sentence == provider_down_text    ? reauth_failure::provider_down
-                        : sentence == consent_denied_text ? reauth_failure::consent_denied
-                        : sentence == misconfigured_text  ? reauth_failure::misconfigured
-                                                          : reauth_failure::expired);
-    if (!a.session_id)
-        return sign_in_error_page(app, request, status, sentence, title_of(a.provider), a.next);
+            attempt.provider, sentence == provider_down_text    ? reauth_failure::provider_down
+                              : sentence == consent_denied_text ? reauth_failure::consent_denied
+                              : sentence == misconfigured_text  ? reauth_failure::misconfigured
+                                                                : reauth_failure::expired);
+    if (!attempt.session_id)
+        return sign_in_error_page(app, request, status, sentence, title_of(attempt.provider), attempt.next);
     return render_message_page(app, reader_of(request), status, link_failed_text, sentence,
-        a.next.empty() ? identities_path : a.next, title_of(a.provider));
+        attempt.next.empty() ? identities_path : attempt.next, title_of(attempt.provider));
 }
 
 // A crash leaves an unused attempt, which expires in ten minutes.
 async::task<http::response> redirect_to_provider(
-    gateway& app, http::request& request, identity_provider provider, sign_in_attempt a)
+    gateway& app, http::request& request, identity_provider provider, sign_in_attempt attempt)
 {
     const auto cookie = generate_token();
-    a.cookie_hash = base::sha256(cookie);
-    a.provider = provider;
+    attempt.cookie_hash = base::sha256(cookie);
+    attempt.provider = provider;
     const auto address = co_await app.user_limits.yield_share_during(
-        request, provider_redirect_url(app, provider, cookie, a.session_id.has_value()));
+        request, provider_redirect_url(app, provider, cookie, attempt.session_id.has_value()));
     if (!address.has_value()) {
         request.log.warning(
             "could not start sign-in", {{"method", name_of(provider)}, {"detail", address.error().detail}});
-        co_return failed_attempt_response(app, request, a, 502, provider_down_text);
+        co_return failed_attempt_response(app, request, attempt, 502, provider_down_text);
     }
     const bool remembered =
-        co_await app.db.transact([&](db::transaction& tx) { return save_sign_in_attempt(tx, a); });
+        co_await app.db.transact([&](db::transaction& tx) { return save_sign_in_attempt(tx, attempt); });
     if (!remembered)
         co_return render_message_page(
             app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
@@ -170,7 +170,7 @@ async::task<http::response> redirect_to_provider(
     auto numbers = read_attempt_cookie(request);
     numbers.insert(numbers.begin(), cookie);
     set_attempt_cookie(out, numbers);
-    save_return_path(request, out, derive_oauth_state(app, cookie), a.next);
+    save_return_path(request, out, derive_oauth_state(app, cookie), attempt.next);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
@@ -213,7 +213,7 @@ std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gat
 }
 
 sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, const http::request& request,
-    const identity& who, const sign_in_attempt& a, new_session session)
+    const identity& who, const sign_in_attempt& attempt, new_session session)
 {
     visitor signing;
     auto owner = find_identity_owner(tx, who);
@@ -221,19 +221,20 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, co
         signing.user_id = *owner;
         link_identity(tx, signing.as_actor(request), *owner, who);
     }
-    const bool may_sign_up = who.verified_emails.empty()
-                                 ? who.provider == identity_provider::telegram && allows_self_sign_up(a.next)
-                                 : !find_user_by_email(tx, who.verified_emails.front());
-    if (!owner && may_sign_up && !a.replaces && is_returning_browser(request))
+    const bool may_sign_up =
+        who.verified_emails.empty()
+            ? who.provider == identity_provider::telegram && allows_self_sign_up(attempt.next)
+            : !find_user_by_email(tx, who.verified_emails.front());
+    if (!owner && may_sign_up && !attempt.replaces && is_returning_browser(request))
         return sign_in_result::returning_browser;
     // A provisional account is treated as no account, so ask wherever an unknown Telegram account would not get in at
     // once.
-    if (owner && who.provider == identity_provider::telegram && !a.replaces &&
+    if (owner && who.provider == identity_provider::telegram && !attempt.replaces &&
         !last_method_was_telegram(request) && (!may_sign_up || is_returning_browser(request)) &&
         is_provisional_account(tx, *owner))
         return sign_in_result::returning_browser;
     if (!owner && !who.verified_emails.empty()) {
-        owner = claim_or_create_account(tx, app, request, who, a.replaces);
+        owner = claim_or_create_account(tx, app, request, who, attempt.replaces);
         if (!owner)
             return is_email_available(tx, who.verified_emails.front()) ? sign_in_result::email_unverified
                                                                        : sign_in_result::email_known;
@@ -276,28 +277,28 @@ http::response email_exists_page(const gateway& app, const http::request& reques
 
 // A crash before COMMIT stores nothing, and the attempt is used up: the person starts again.
 async::task<http::response> complete_provider_sign_in(
-    gateway& app, http::request& request, const identity& who, const sign_in_attempt& a)
+    gateway& app, http::request& request, const identity& who, const sign_in_attempt& attempt)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
     const auto session = prepare_session(request, token, name_of(who.provider));
     const auto done = co_await app.db.transact(
-        [&](db::transaction& tx) { return sign_in_with_identity(tx, app, request, who, a, session); });
+        [&](db::transaction& tx) { return sign_in_with_identity(tx, app, request, who, attempt, session); });
     if (done == sign_in_result::signed_in) {
         count_sign_in("signed_in");
-        const auto first = co_await landing_path(app, token, a.next);
+        const auto first = co_await landing_path(app, token, attempt.next);
         co_return signed_in_response(token, first, name_of(who.provider));
     }
     if (done == sign_in_result::returning_browser)
-        co_return existing_account_prompt(app, request, who.provider, a.next);
+        co_return existing_account_prompt(app, request, who.provider, attempt.next);
     log_failed_sign_in(app, request, name_of(who.provider), "unknown",
         who.verified_emails.empty() ? std::string(name_of(who.provider)) + "/" + who.subject
                                     : who.verified_emails.front());
     if (who.provider == identity_provider::telegram)
-        co_return unlinked_telegram_page(app, request, a.next);
+        co_return unlinked_telegram_page(app, request, attempt.next);
     if (done != sign_in_result::no_account)
         co_return email_exists_page(
-            app, request, who.provider, a.next, done == sign_in_result::email_unverified);
-    co_return failed_attempt_response(app, request, a, 403, no_account_text);
+            app, request, who.provider, attempt.next, done == sign_in_result::email_unverified);
+    co_return failed_attempt_response(app, request, attempt, 403, no_account_text);
 }
 
 // Whether the account's address still signs in although `who` does not have it. It may have come from the external
@@ -314,10 +315,10 @@ bool has_unrelated_email(db::transaction& tx, const visitor& here, const identit
 // Both sides are verified: the external account by the round trip, and our account by the session that started the
 // trip and still belongs to this browser.
 async::task<http::response> complete_identity_link(
-    gateway& app, http::request& request, const identity& who, const sign_in_attempt& a)
+    gateway& app, http::request& request, const identity& who, const sign_in_attempt& attempt)
 {
     const auto here = co_await find_visitor(app, request);
-    if (!here || here->session_id != *a.session_id)
+    if (!here || here->session_id != *attempt.session_id)
         co_return render_message_page(
             app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
     const auto by = here->as_actor(request);
@@ -326,19 +327,19 @@ async::task<http::response> complete_identity_link(
     bool suggests_merge = false;
     bool warns_of_email = false;
     const auto done = co_await app.db.transact([&](db::transaction& tx) {
-        const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
+        const auto outcome = link_identity(tx, by, here->user_id, who, shown, attempt.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, who, here->user_id);
         suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *here) &&
                          has_other_account(tx, here->user_id, who.verified_emails);
-        warns_of_email = outcome == link_result::linked && a.replaces &&
+        warns_of_email = outcome == link_result::linked && attempt.replaces &&
                          app.passwords.can_send_email_to(here->email) && has_unrelated_email(tx, *here, who);
         return outcome;
     });
     if (done == link_result::linked || done == link_result::already_linked) {
-        auto next = a.next.empty() ? identities_path : a.next;
+        auto next = attempt.next.empty() ? identities_path : attempt.next;
         if (warns_of_email)
-            next = with_next_param(std::string(identities_path) + "?replaced=1", a.next);
+            next = with_next_param(std::string(identities_path) + "?replaced=1", attempt.next);
         auto out = http::response::redirect(
             suggests_merge ? with_next_param(std::string(self_merge_path) + "?suggested=1", next) : next);
         out.headers.set("Cache-Control", "no-store");
@@ -346,7 +347,7 @@ async::task<http::response> complete_identity_link(
     }
     const bool is_anothers = done == link_result::linked_to_other_user;
     if (is_anothers)
-        if (auto question = co_await offer_merge(app, request, *here, who, a.next))
+        if (auto question = co_await offer_merge(app, request, *here, who, attempt.next))
             co_return std::move(*question);
     co_return render_message_page(app, reader_of(*here), 409, link_failed_text,
         is_anothers ? linked_to_other_text : already_linked_text,
@@ -406,35 +407,36 @@ bool is_provider_enabled(const gateway& app, identity_provider provider)
 
 } // namespace
 
-site_urls make_site_urls(const provider_settings& s, std::string player, std::string media)
+site_urls make_site_urls(const provider_settings& settings, std::string player, std::string media)
 {
     site_urls out;
-    out.site = s.site;
+    out.site = settings.site;
     out.player = std::move(player);
     out.media = std::move(media);
-    out.telegram_web = origin_of(s.telegram_web_url);
-    out.telegram_links = s.telegram_link_url;
-    out.has_mini_app = !s.telegram_bot_token.empty() || !s.other_bot_tokens.empty();
-    out.has_stepik_sign_in = s.stepik.has_value();
+    out.telegram_web = origin_of(settings.telegram_web_url);
+    out.telegram_links = settings.telegram_link_url;
+    out.has_mini_app = !settings.telegram_bot_token.empty() || !settings.other_bot_tokens.empty();
+    out.has_stepik_sign_in = settings.stepik.has_value();
     return out;
 }
 
-identity_providers::identity_providers(http::client& web, const provider_settings& s)
-    : site(s.site), telegram_bot_token(s.telegram_bot_token), disabled_methods(s.disabled_methods)
+identity_providers::identity_providers(http::client& web, const provider_settings& settings)
+    : site(settings.site), telegram_bot_token(settings.telegram_bot_token),
+      disabled_methods(settings.disabled_methods)
 {
-    if (s.google)
-        google = std::make_unique<oidc_client>(web, *s.google);
-    if (s.telegram)
-        telegram = std::make_unique<oidc_client>(web, *s.telegram);
-    if (s.stepik) {
-        stepik = std::make_unique<stepik_login>(web, *s.stepik);
-        stepik_site = s.stepik->url;
+    if (settings.google)
+        google = std::make_unique<oidc_client>(web, *settings.google);
+    if (settings.telegram)
+        telegram = std::make_unique<oidc_client>(web, *settings.telegram);
+    if (settings.stepik) {
+        stepik = std::make_unique<stepik_login>(web, *settings.stepik);
+        stepik_site = settings.stepik->url;
     }
-    app_bot_tokens = s.other_bot_tokens;
-    if (!s.telegram_bot_token.empty())
-        app_bot_tokens.push_back(s.telegram_bot_token);
-    telegram_widget_url = s.telegram_widget_url;
-    telegram_frame = origin_of(s.telegram_frame_url);
+    app_bot_tokens = settings.other_bot_tokens;
+    if (!settings.telegram_bot_token.empty())
+        app_bot_tokens.push_back(settings.telegram_bot_token);
+    telegram_widget_url = settings.telegram_widget_url;
+    telegram_frame = origin_of(settings.telegram_frame_url);
 }
 
 std::string identity_providers::callback_url(identity_provider provider) const
@@ -492,15 +494,15 @@ nlohmann::json provider_buttons_json(const gateway& app, const std::string& lang
 
 async::task<http::response> start_provider_sign_in(gateway& app, http::request& request)
 {
-    const auto w = provider_from_path(request);
-    if (!w || !is_provider_enabled(app, *w))
+    const auto provider = provider_from_path(request);
+    if (!provider || !is_provider_enabled(app, *provider))
         co_return provider_not_found_page(app, request);
-    sign_in_attempt a;
+    sign_in_attempt attempt;
     if (const auto next = request.query.get("next"))
-        a.next = safe_redirect_path(*next);
-    a.replaces = request.query.get("anew").has_value();
+        attempt.next = safe_redirect_path(*next);
+    attempt.replaces = request.query.get("anew").has_value();
     try {
-        co_return co_await redirect_to_provider(app, request, *w, a);
+        co_return co_await redirect_to_provider(app, request, *provider, attempt);
     }
     catch (const base::dependency_down&) {
     }
@@ -509,16 +511,16 @@ async::task<http::response> start_provider_sign_in(gateway& app, http::request& 
 
 async::task<http::response> provider_callback_page(gateway& app, http::request& request)
 {
-    const auto w = provider_from_path(request);
+    const auto provider = provider_from_path(request);
     try {
         // This sign-in did not start here: it comes from a login_url button of the bot.
-        if (w == identity_provider::telegram && !app.providers.telegram_bot_token.empty() &&
+        if (provider == identity_provider::telegram && !app.providers.telegram_bot_token.empty() &&
             !app.providers.disabled_methods.contains("telegram") && request.query.get("hash") &&
             !request.query.get("state"))
             co_return co_await handle_widget_callback(app, request);
-        if (!w || !is_provider_enabled(app, *w))
+        if (!provider || !is_provider_enabled(app, *provider))
             co_return provider_not_found_page(app, request);
-        auto out = co_await handle_provider_callback(app, request, *w);
+        auto out = co_await handle_provider_callback(app, request, *provider);
         // A tab that fails leaves the attempts of the other tabs. A tab that goes on ends them: those tabs then
         // go on in this session, and don't replace it under the page that is already open.
         const auto own = find_attempt_by_state(app, request);
@@ -572,18 +574,18 @@ async::task<http::response> telegram_widget_page(gateway& app, http::request& re
 
 async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& who)
 {
-    const auto w = parse_provider(request.path_parameters.at("method"));
-    if (!w || !is_provider_enabled(app, *w))
+    const auto provider = parse_provider(request.path_parameters.at("method"));
+    if (!provider || !is_provider_enabled(app, *provider))
         co_return provider_not_found_page(app, request);
     require_fresh_sign_in(who);
-    auto f = submitted_form(request);
-    sign_in_attempt a;
-    a.session_id = who.session_id;
-    a.replaces = f.text_or("replace", "") == "on";
-    if (const auto next = f.text_if_sent("next"))
-        a.next = safe_redirect_path(*next);
-    f.reject_unread_fields();
-    co_return co_await redirect_to_provider(app, request, *w, a);
+    auto submitted = submitted_form(request);
+    sign_in_attempt attempt;
+    attempt.session_id = who.session_id;
+    attempt.replaces = submitted.text_or("replace", "") == "on";
+    if (const auto next = submitted.text_if_sent("next"))
+        attempt.next = safe_redirect_path(*next);
+    submitted.reject_unread_fields();
+    co_return co_await redirect_to_provider(app, request, *provider, attempt);
 }
 
 } // namespace coursegate::web_gateway

@@ -36,11 +36,11 @@ struct provider_settings
     std::set<std::string> disabled_methods{};                  // DISABLED_SIGN_IN_METHODS
 };
 
-site_urls make_site_urls(const provider_settings& s, std::string player, std::string media = {});
+site_urls make_site_urls(const provider_settings& settings, std::string player, std::string media = {});
 
 struct identity_providers
 {
-    identity_providers(http::client& web, const provider_settings& s);
+    identity_providers(http::client& web, const provider_settings& settings);
 
     std::string site;
     std::unique_ptr<oidc_client> google;

@@ -29,22 +29,22 @@ std::string sanitize_name(const std::string& text)
     }
 }
 
-identity google_identity(const id_token_claims& c)
+identity google_identity(const id_token_claims& claims)
 {
     identity out;
     out.provider = identity_provider::google;
-    out.subject = c.subject;
-    if (c.email_verified) {
+    out.subject = claims.subject;
+    if (claims.email_verified) {
         try {
-            out.display_name = validate_email(c.email, "email");
+            out.display_name = validate_email(claims.email, "email");
             out.verified_emails = {out.display_name};
         }
         catch (const request_error&) {
             out.verified_emails.clear(); // the address fails our validation
         }
     }
-    out.first_name = sanitize_name(c.given_name);
-    out.last_name = sanitize_name(c.family_name);
+    out.first_name = sanitize_name(claims.given_name);
+    out.last_name = sanitize_name(claims.family_name);
     return out;
 }
 
@@ -59,16 +59,16 @@ std::string sanitize_username(const std::string& name)
 }
 
 // Telegram's `sub` is a separate number; bot, widget and Mini App identify a person by `id`.
-base::result<identity> telegram_identity(const id_token_claims& c)
+base::result<identity> telegram_identity(const id_token_claims& claims)
 {
-    if (!c.telegram_id || *c.telegram_id <= 0)
+    if (!claims.telegram_id || *claims.telegram_id <= 0)
         return base::fail(oidc_errc::bad_response, "the id_token contains no Telegram user ID");
     identity out;
     out.provider = identity_provider::telegram;
-    out.subject = std::to_string(*c.telegram_id);
-    out.display_name = sanitize_username(c.username);
-    out.first_name = sanitize_name(c.given_name);
-    out.last_name = sanitize_name(c.family_name);
+    out.subject = std::to_string(*claims.telegram_id);
+    out.display_name = sanitize_username(claims.username);
+    out.first_name = sanitize_name(claims.given_name);
+    out.last_name = sanitize_name(claims.family_name);
     return out;
 }
 

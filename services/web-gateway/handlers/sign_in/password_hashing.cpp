@@ -63,22 +63,22 @@ password_service::password_service(std::optional<mail::settings> mail)
       hashers(hashing_queue_limits())
 {}
 
-async::task<std::string> hash_password(password_service& p, base::secret password, std::string by)
+async::task<std::string> hash_password(password_service& passwords, base::secret password, std::string by)
 {
-    const auto slot = co_await p.hashers.acquire(std::move(by));
+    const auto slot = co_await passwords.hashers.acquire(std::move(by));
     auto work = [password = std::move(password)] { return hash_password_blocking(password); };
-    co_return co_await p.hashing.run(std::move(work));
+    co_return co_await passwords.hashing.run(std::move(work));
 }
 
 async::task<bool> verify_password(
-    password_service& p, base::secret password, std::string hash, std::string by, bool goes_first)
+    password_service& passwords, base::secret password, std::string hash, std::string by, bool goes_first)
 {
-    const auto slot = co_await p.hashers.acquire(std::move(by), goes_first);
+    const auto slot = co_await passwords.hashers.acquire(std::move(by), goes_first);
     auto work = [password = std::move(password), hash = std::move(hash)] {
         const bool fits = verify_password_blocking(password, hash.empty() ? dummy_hash() : hash);
         return fits && !hash.empty();
     };
-    co_return co_await p.hashing.run(std::move(work));
+    co_return co_await passwords.hashing.run(std::move(work));
 }
 
 bool needs_rehash(const std::string& hash)

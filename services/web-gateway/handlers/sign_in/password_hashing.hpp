@@ -34,9 +34,10 @@ struct password_service
 
 // argon2id by libsodium (RFC 9106). `by`: the key in the fair queue, a network or a person. Both functions
 // throw busy if too many calls wait already.
-async::task<std::string> hash_password(password_service& p, base::secret password, std::string by = {});
+async::task<std::string> hash_password(
+    password_service& passwords, base::secret password, std::string by = {});
 // With an empty `hash` it verifies against a dummy hash, so that timing does not reveal who has a password.
-async::task<bool> verify_password(password_service& p, base::secret password, std::string hash,
+async::task<bool> verify_password(password_service& passwords, base::secret password, std::string hash,
     std::string by = {}, bool goes_first = false);
 // Whether the hash was made with lower costs than the current ones.
 bool needs_rehash(const std::string& hash);

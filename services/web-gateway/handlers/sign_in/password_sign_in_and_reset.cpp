@@ -79,13 +79,13 @@ password_input parse_password_form(const http::request& request,
     try {
         if (!is_form_type(request.headers.get("Content-Type").value_or("")))
             return out;
-        auto f = form::parse(request.body);
-        out.csrf = f.text("csrf");
+        auto submitted = form::parse(request.body);
+        out.csrf = submitted.text("csrf");
         for (const auto& [name, member] : wanted)
-            out.*member = f.text_or(name, "");
-        out.kept_methods = parse_kept_methods(f);
+            out.*member = submitted.text_or(name, "");
+        out.kept_methods = parse_kept_methods(submitted);
         out.kept_methods.insert("password"); // the password that is being set
-        f.reject_unread_fields();
+        submitted.reject_unread_fields();
     }
     catch (const request_error&) {
         out.csrf.clear();
@@ -94,17 +94,17 @@ password_input parse_password_form(const http::request& request,
 }
 
 http::response render_password_form(const gateway& app, const http::request& request,
-    std::string_view purpose, std::string_view page, const password_input& s, std::string error = {},
+    std::string_view purpose, std::string_view page, const password_input& input, std::string error = {},
     int status = 200)
 {
     nlohmann::json data;
-    data["email"] = s.email.size() <= 254 ? s.email : std::string();
-    data["next"] = s.next.empty() ? std::string() : safe_redirect_path(s.next);
-    data["sign_in"] = with_next_param("/login", s.next);
-    data["by_email_code"] = with_next_param("/login/password/email", s.next);
-    data["set_at"] = with_next_param("/login/password/set", s.next);
-    data["token"] = s.token;
-    data["held"] = s.current_methods;
+    data["email"] = input.email.size() <= 254 ? input.email : std::string();
+    data["next"] = input.next.empty() ? std::string() : safe_redirect_path(input.next);
+    data["sign_in"] = with_next_param("/login", input.next);
+    data["by_email_code"] = with_next_param("/login/password/email", input.next);
+    data["set_at"] = with_next_param("/login/password/set", input.next);
+    data["token"] = input.token;
+    data["held"] = input.current_methods;
     data["error"] = std::move(error);
     data["mails"] = app.passwords.can_send_email();
     data["here"] = data["sign_in"];
@@ -112,9 +112,9 @@ http::response render_password_form(const gateway& app, const http::request& req
 }
 
 http::response rate_limited_page(const gateway& app, const http::request& request, std::string_view purpose,
-    std::string_view page, const password_input& s, std::chrono::seconds wait)
+    std::string_view page, const password_input& input, std::chrono::seconds wait)
 {
-    return with_retry_after(wait, render_password_form(app, request, purpose, page, s,
+    return with_retry_after(wait, render_password_form(app, request, purpose, page, input,
                                       too_many_attempts_message(app, request, wait), 429));
 }
 
@@ -134,14 +134,14 @@ password_candidates load_password_candidates(db::transaction& tx, const attempt_
     password_candidates out;
     out.keys = keys;
     out.passwords = find_passwords_by_email(tx, email);
-    auto s = load_sign_in_state(tx, keys, "");
-    if (trusted_keys && lockout_remaining(s.failures, s.now)) {
+    auto state = load_sign_in_state(tx, keys, "");
+    if (trusted_keys && lockout_remaining(state.failures, state.now)) {
         out.keys = trusted_keys->second;
-        s = load_sign_in_state(tx, out.keys, "");
+        state = load_sign_in_state(tx, out.keys, "");
         std::erase_if(
             out.passwords, [&](const stored_password& p) { return p.user_id != trusted_keys->first; });
     }
-    out.wait = lockout_remaining(s.failures, s.now);
+    out.wait = lockout_remaining(state.failures, state.now);
     return out;
 }
 
@@ -193,27 +193,27 @@ async::task<void> rehash_password_if_needed(
 }
 
 async::task<http::response> sign_in_with_password(
-    gateway& app, http::request& request, const password_input& s)
+    gateway& app, http::request& request, const password_input& input)
 {
-    const auto keys = attempt_keys_of(app, request, s.email, "sign_in");
-    const auto email = normalized_email_or_empty(s.email);
+    const auto keys = attempt_keys_of(app, request, input.email, "sign_in");
+    const auto email = normalized_email_or_empty(input.email);
     auto mine = co_await begin_throttled_attempt(app, request, keys);
     password_candidates who;
     who.wait = mine.wait;
     if (!who.wait) {
-        const auto trusted_keys = trusted_browser_attempt_keys(app, request, s.email);
+        const auto trusted_keys = trusted_browser_attempt_keys(app, request, input.email);
         who = co_await app.db.transact(
             [&](db::transaction& tx) { return load_password_candidates(tx, keys, email, trusted_keys); });
     }
     if (who.wait) {
-        log_failed_sign_in(app, request, "password", "must_wait", s.email);
-        co_return rate_limited_page(app, request, sign_in_purpose, "password", s, *who.wait);
+        log_failed_sign_in(app, request, "password", "must_wait", input.email);
+        co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *who.wait);
     }
     // An empty hash costs the same work and matches nothing. Without a mail server an author can set a password beside
     // somebody else's address, and must not learn from the time whether the address has another.
     const std::size_t hashes = app.passwords.can_send_email() ? 1 : max_passwords_per_email;
     who.passwords.resize(std::max(who.passwords.size(), hashes));
-    const base::secret password(s.password);
+    const base::secret password(input.password);
     for (const auto& kept : who.passwords) {
         const bool fits = co_await app.user_limits.yield_share_during(
             request, verify_password(app.passwords, password, kept.hash, mine.network, mine.is_known));
@@ -227,23 +227,23 @@ async::task<http::response> sign_in_with_password(
     const auto done = co_await app.db.transact(
         [&](db::transaction& tx) { return finish_password_attempt(tx, request, email, who, session); });
     if (done.wait) {
-        log_failed_sign_in(app, request, "password", "must_wait", s.email);
-        co_return rate_limited_page(app, request, sign_in_purpose, "password", s, *done.wait);
+        log_failed_sign_in(app, request, "password", "must_wait", input.email);
+        co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *done.wait);
     }
     if (!done.is_valid) {
         mine.record_failure();
-        log_failed_sign_in(app, request, "password", "wrong", s.email);
-        co_return render_password_form(app, request, sign_in_purpose, "password", s,
+        log_failed_sign_in(app, request, "password", "wrong", input.email);
+        co_return render_password_form(app, request, sign_in_purpose, "password", input,
             translate_for_request(app, request, wrong_password_text), 422);
     }
     count_sign_in("signed_in");
     co_await rehash_password_if_needed(app, who.matching->user_id, who.matching->hash, password);
-    const auto first = co_await landing_path(app, token, s.next);
+    const auto first = co_await landing_path(app, token, input.next);
     auto response = signed_in_response(token, first, "password");
     if (done.is_email_verified)
-        trust_browser(app, s.email, response);
+        trust_browser(app, input.email, response);
     else
-        trust_browser_for_account(app, s.email, who.matching->user_id, "password", response);
+        trust_browser_for_account(app, input.email, who.matching->user_id, "password", response);
     co_return response;
 }
 
@@ -261,9 +261,9 @@ void queue_reset_link(db::transaction& tx, const gateway& app, const email_recip
 
 // Returns the link's owner; nothing if the link is used up or expired.
 std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::request& request,
-    const password_input& s, const std::string& hash, new_session session)
+    const password_input& input, const std::string& hash, new_session session)
 {
-    const auto user_id = consume_password_link(tx, base::sha256(s.token));
+    const auto user_id = consume_password_link(tx, base::sha256(input.token));
     if (!user_id)
         return std::nullopt;
     visitor who;
@@ -271,7 +271,7 @@ std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::req
     const auto by = who.as_actor(request);
     apply_email_proof(tx, by, *user_id);
     set_password(tx, by, *user_id, hash);
-    remove_methods_except(tx, by, *user_id, s.kept_methods);
+    remove_methods_except(tx, by, *user_id, input.kept_methods);
     session.user_id = *user_id;
     start_session(tx, by, session);
     return user_id;
@@ -302,7 +302,7 @@ async::task<http::response> handle_repeated_reset(
 
 // Adds the other sign-in methods of the link's owner to the form.
 async::task<password_input> with_sign_in_methods(
-    gateway& app, http::request& request, password_input s, base::uuid owner)
+    gateway& app, http::request& request, password_input input, base::uuid owner)
 {
     const auto here = co_await find_visitor(app, request);
     std::vector<sign_in_method> methods;
@@ -310,15 +310,15 @@ async::task<password_input> with_sign_in_methods(
     std::erase_if(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     const page_translator tr(app.pages, reader_of(request));
-    s.current_methods = sign_in_method_checkboxes(
+    input.current_methods = sign_in_method_checkboxes(
         tr, methods, here && here->user_id == owner ? here->auth.signed_in_by : std::string());
-    co_return s;
+    co_return input;
 }
 
 async::task<http::response> set_password_by_link(
-    gateway& app, http::request& request, const password_input& s)
+    gateway& app, http::request& request, const password_input& input)
 {
-    const auto token_hash = base::sha256(s.token);
+    const auto token_hash = base::sha256(input.token);
     std::vector<std::string> about;
     const auto owner = co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_password_link_owner(tx, token_hash);
@@ -326,24 +326,24 @@ async::task<http::response> set_password_by_link(
             about = {who->email, who->first_name, who->last_name};
         return found;
     });
-    const auto session_token = derive_session_token(app, request, s.token);
+    const auto session_token = derive_session_token(app, request, input.token);
     if (!owner) // before anything is hashed
-        co_return co_await handle_repeated_reset(app, request, session_token, s.next);
-    if (const auto error = validate_new_password(s.password, s.confirmation, about); !error.empty()) {
-        const auto again = co_await with_sign_in_methods(app, request, s, *owner);
+        co_return co_await handle_repeated_reset(app, request, session_token, input.next);
+    if (const auto error = validate_new_password(input.password, input.confirmation, about); !error.empty()) {
+        const auto again = co_await with_sign_in_methods(app, request, input, *owner);
         co_return render_password_form(app, request, set_purpose, "set_password", again,
             translate_for_request(app, request, error), 422);
     }
-    const base::secret password(s.password);
+    const base::secret password(input.password);
     const auto hash =
         co_await app.user_limits.yield_share_during(request, hash_password(app.passwords, password));
     const auto session = prepare_session(request, session_token, "password");
     const auto done = co_await app.db.transact(
-        [&](db::transaction& tx) { return redeem_reset_link(tx, request, s, hash, session); });
+        [&](db::transaction& tx) { return redeem_reset_link(tx, request, input, hash, session); });
     if (!done)
-        co_return co_await handle_repeated_reset(app, request, session_token, s.next);
+        co_return co_await handle_repeated_reset(app, request, session_token, input.next);
     count_sign_in("signed_in");
-    const auto first = co_await landing_path(app, session_token, s.next);
+    const auto first = co_await landing_path(app, session_token, input.next);
     co_return signed_in_response(session_token, first, "password");
 }
 
@@ -351,10 +351,10 @@ async::task<http::response> set_password_by_link(
 using password_step = async::task<http::response> (*)(gateway&, http::request&, const password_input&);
 
 async::task<http::response> run_password_step(
-    gateway& app, http::request& request, const password_input& s, password_step u)
+    gateway& app, http::request& request, const password_input& input, password_step step)
 {
     try {
-        co_return co_await u(app, request, s);
+        co_return co_await step(app, request, input);
     }
     catch (const base::dependency_down&) {
     }
@@ -365,38 +365,38 @@ async::task<http::response> run_password_step(
 }
 
 async::task<http::response> handle_reset_request(
-    gateway& app, http::request& request, const password_input& s)
+    gateway& app, http::request& request, const password_input& input)
 {
-    const auto keys = email_request_keys(app, request, s.email, "password_email");
-    const auto email = normalized_email_or_empty(s.email);
+    const auto keys = email_request_keys(app, request, input.email, "password_email");
+    const auto email = normalized_email_or_empty(input.email);
     const auto token = generate_token();
     auto mine = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
         wait = co_await app.db.transact([&](db::transaction& tx) {
-            return request_password_reset(tx, app, keys, email, token, std::nullopt, s.next);
+            return request_password_reset(tx, app, keys, email, token, std::nullopt, input.next);
         });
         mine.record_failure();
     }
     if (wait)
-        co_return rate_limited_page(app, request, reset_purpose, "password_reset", s, *wait);
+        co_return rate_limited_page(app, request, reset_purpose, "password_reset", input, *wait);
     nlohmann::json data;
     const bool is_delayed = co_await is_email_delayed(app, request);
     data["is_delayed"] = is_delayed;
     data["done"] = true;
-    data["sign_in"] = data["here"] = with_next_param("/login", s.next);
+    data["sign_in"] = data["here"] = with_next_param("/login", input.next);
     co_return render_login_form(app, request, reset_purpose, "password_reset", data);
 }
 
 async::task<http::response> render_set_password_page(
-    gateway& app, http::request& request, const password_input& s)
+    gateway& app, http::request& request, const password_input& input)
 {
-    const auto hash = base::sha256(s.token);
+    const auto hash = base::sha256(input.token);
     const auto owner =
         co_await app.db.transact([&](db::transaction& tx) { return find_password_link_owner(tx, hash); });
     if (!owner)
-        co_return co_await expired_reset_link_page(app, request, s.next);
-    const auto listed = co_await with_sign_in_methods(app, request, s, *owner);
+        co_return co_await expired_reset_link_page(app, request, input.next);
+    const auto listed = co_await with_sign_in_methods(app, request, input, *owner);
     co_return render_password_form(app, request, set_purpose, "set_password", listed);
 }
 
@@ -434,12 +434,12 @@ async::task<http::response> password_sign_in_page(gateway& app, http::request& r
 {
     if (!is_sign_in_method_enabled(app, "password"))
         co_return not_found_page(app, request);
-    password_input s;
-    s.next = request.query.get("next").value_or("");
+    password_input input;
+    input.next = request.query.get("next").value_or("");
     const auto who = co_await find_visitor(app, request);
-    if (who && s.next != self_merge_path) // a user who merges accounts signs in to the second one
-        co_return http::response::redirect(safe_redirect_path(s.next));
-    co_return render_password_form(app, request, sign_in_purpose, "password", s);
+    if (who && input.next != self_merge_path) // a user who merges accounts signs in to the second one
+        co_return http::response::redirect(safe_redirect_path(input.next));
+    co_return render_password_form(app, request, sign_in_purpose, "password", input);
 }
 
 // A crash before the second COMMIT stores neither the session nor the failure. A crash between COMMIT and the
@@ -448,28 +448,29 @@ async::task<http::response> password_sign_in_form(gateway& app, http::request& r
 {
     if (!is_sign_in_method_enabled(app, "password"))
         co_return not_found_page(app, request);
-    const auto s = parse_password_form(
+    const auto input = parse_password_form(
         request, {{"email", &password_input::email}, {"password", &password_input::password},
                      {"next", &password_input::next}});
-    if (const auto error_text = login_csrf_error(app, request, sign_in_purpose, s.csrf); !error_text.empty())
+    if (const auto error_text = login_csrf_error(app, request, sign_in_purpose, input.csrf);
+        !error_text.empty())
     {
-        log_failed_sign_in(app, request, "password", "refused", s.email);
-        co_return render_password_form(app, request, sign_in_purpose, "password", s,
+        log_failed_sign_in(app, request, "password", "refused", input.email);
+        co_return render_password_form(app, request, sign_in_purpose, "password", input,
             translate_for_request(app, request, error_text), 403);
     }
-    if (is_malformed_email(s.email))
-        co_return render_password_form(app, request, sign_in_purpose, "password", s,
-            email_validation_message(app, request, s.email), 422);
-    co_return co_await run_password_step(app, request, s, sign_in_with_password);
+    if (is_malformed_email(input.email))
+        co_return render_password_form(app, request, sign_in_purpose, "password", input,
+            email_validation_message(app, request, input.email), 422);
+    co_return co_await run_password_step(app, request, input, sign_in_with_password);
 }
 
 async::task<http::response> password_reset_page(gateway& app, http::request& request)
 {
     if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
         co_return not_found_page(app, request);
-    password_input s;
-    s.next = request.query.get("next").value_or("");
-    co_return render_password_form(app, request, reset_purpose, "password_reset", s);
+    password_input input;
+    input.next = request.query.get("next").value_or("");
+    co_return render_password_form(app, request, reset_purpose, "password_reset", input);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
@@ -478,27 +479,28 @@ async::task<http::response> password_reset_form(gateway& app, http::request& req
 {
     if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
         co_return not_found_page(app, request);
-    const auto s =
+    const auto input =
         parse_password_form(request, {{"email", &password_input::email}, {"next", &password_input::next}});
-    if (const auto error_text = login_csrf_error(app, request, reset_purpose, s.csrf); !error_text.empty())
-        co_return render_password_form(app, request, reset_purpose, "password_reset", s,
+    if (const auto error_text = login_csrf_error(app, request, reset_purpose, input.csrf);
+        !error_text.empty())
+        co_return render_password_form(app, request, reset_purpose, "password_reset", input,
             translate_for_request(app, request, error_text), 403);
-    if (is_malformed_email(s.email))
-        co_return render_password_form(app, request, reset_purpose, "password_reset", s,
-            email_validation_message(app, request, s.email), 422);
-    co_return co_await run_password_step(app, request, s, handle_reset_request);
+    if (is_malformed_email(input.email))
+        co_return render_password_form(app, request, reset_purpose, "password_reset", input,
+            email_validation_message(app, request, input.email), 422);
+    co_return co_await run_password_step(app, request, input, handle_reset_request);
 }
 
 async::task<http::response> set_password_page(gateway& app, http::request& request)
 {
     if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
         co_return not_found_page(app, request);
-    password_input s;
-    s.token = request.query.get("token").value_or("");
-    s.next = request.query.get("next").value_or("");
-    if (!is_well_formed_token(s.token))
-        co_return co_await expired_reset_link_page(app, request, s.next);
-    co_return co_await run_password_step(app, request, s, render_set_password_page);
+    password_input input;
+    input.token = request.query.get("token").value_or("");
+    input.next = request.query.get("next").value_or("");
+    if (!is_well_formed_token(input.token))
+        co_return co_await expired_reset_link_page(app, request, input.next);
+    co_return co_await run_password_step(app, request, input, render_set_password_page);
 }
 
 // A crash before COMMIT keeps the link and the old password. After a crash between COMMIT and the response,
@@ -507,16 +509,16 @@ async::task<http::response> set_password_form(gateway& app, http::request& reque
 {
     if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
         co_return not_found_page(app, request);
-    auto s = parse_password_form(
+    auto input = parse_password_form(
         request, {{"token", &password_input::token}, {"password", &password_input::password},
                      {"again", &password_input::confirmation}});
-    s.next = request.query.get("next").value_or("");
-    if (!is_well_formed_token(s.token))
+    input.next = request.query.get("next").value_or("");
+    if (!is_well_formed_token(input.token))
         co_return app.pages.error_page(403, reader_of(request));
-    if (const auto error_text = login_csrf_error(app, request, set_purpose, s.csrf); !error_text.empty())
-        co_return render_password_form(app, request, set_purpose, "set_password", s,
+    if (const auto error_text = login_csrf_error(app, request, set_purpose, input.csrf); !error_text.empty())
+        co_return render_password_form(app, request, set_purpose, "set_password", input,
             translate_for_request(app, request, error_text), 403);
-    co_return co_await run_password_step(app, request, s, set_password_by_link);
+    co_return co_await run_password_step(app, request, input, set_password_by_link);
 }
 
 } // namespace coursegate::web_gateway

@@ -53,10 +53,11 @@ constexpr auto reauth_failure_texts = std::to_array<std::pair<std::string_view, 
 // Empty if the URL names no failure.
 std::string failure_message_from_query(const gateway& app, const http::request& request, const visitor& who)
 {
-    const auto w = parse_provider(request.query.get("method").value_or(""));
+    const auto provider = parse_provider(request.query.get("method").value_or(""));
     for (const auto& [name, sentence] : reauth_failure_texts)
         if (request.query.get("failed") == name)
-            return app.pages.text(who.language, sentence, {{"method", std::string(w ? title_of(*w) : "")}});
+            return app.pages.text(
+                who.language, sentence, {{"method", std::string(provider ? title_of(*provider) : "")}});
     return {};
 }
 

@@ -109,10 +109,10 @@ async::task<http::response> enable_two_factor_form(gateway& app, http::request& 
     auto elsewhere = co_await redirect_if_delegated_session(app, who, second_factor_settings_path);
     if (elsewhere)
         co_return std::move(*elsewhere);
-    auto f = submitted_form(request);
-    const auto call = form_idempotency_key(who, request, f);
-    const auto entered = input::strip_digit_separators(f.text("code"));
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto call = form_idempotency_key(who, request, submitted);
+    const auto entered = input::strip_digit_separators(submitted.text("code"));
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     bool fits = true;
     const auto made = co_await app.db.transact([&](db::transaction& tx) {

@@ -68,13 +68,13 @@ struct login_feedback
 
 // The most common methods come first. The other methods are folded away, if any method comes before them.
 async::task<http::response> render_login_page(
-    gateway& app, const http::request& request, int status, login_feedback feedback, login_input t)
+    gateway& app, const http::request& request, int status, login_feedback feedback, login_input entered)
 {
-    const auto next = t.next.empty() ? std::string() : safe_redirect_path(t.next);
+    const auto next = entered.next.empty() ? std::string() : safe_redirect_path(entered.next);
     nlohmann::json data;
     data["stepik"] = co_await pending_stepik_sign_in_json(app, request);
-    data["email"] = t.email.size() <= max_email_length ? t.email : std::string();
-    if (t.email.empty() && data["stepik"].contains("has_account"))
+    data["email"] = entered.email.size() <= max_email_length ? entered.email : std::string();
+    if (entered.email.empty() && data["stepik"].contains("has_account"))
         data["email"] = data["stepik"]["has_account"]["email"];
     data["next"] = next;
     data["next_in_address"] = base::percent_encode(next);
@@ -112,13 +112,13 @@ login_input parse_login_form(const http::request& request, std::string& csrf)
 {
     if (!is_form_type(request.headers.get("Content-Type").value_or("")))
         throw invalid({}, "Invalid form data.");
-    auto f = form::parse(request.body);
+    auto submitted = form::parse(request.body);
     login_input out;
-    csrf = f.text("csrf");
-    out.email = f.text("email");
-    out.code = f.text("code");
-    out.next = f.text_or("next", "");
-    f.reject_unread_fields();
+    csrf = submitted.text("csrf");
+    out.email = submitted.text("email");
+    out.code = submitted.text("code");
+    out.next = submitted.text_or("next", "");
+    submitted.reject_unread_fields();
     return out;
 }
 
@@ -164,23 +164,23 @@ struct attempt
 };
 
 attempt make_code_attempt(
-    const gateway& app, const http::request& request, const login_input& t, const std::string& token)
+    const gateway& app, const http::request& request, const login_input& entered, const std::string& token)
 {
     attempt out;
-    out.keys = attempt_keys_of(app, request, t.email, "sign_in");
-    out.trusted_keys = trusted_browser_attempt_keys(app, request, t.email);
-    out.email = normalized_email_or_empty(t.email);
-    out.code = base::secret(input::normalize_access_code(t.code));
+    out.keys = attempt_keys_of(app, request, entered.email, "sign_in");
+    out.trusted_keys = trusted_browser_attempt_keys(app, request, entered.email);
+    out.email = normalized_email_or_empty(entered.email);
+    out.code = base::secret(input::normalize_access_code(entered.code));
     out.session = prepare_session(request, token, "code");
     out.mail_token = generate_token();
-    out.next = t.next;
+    out.next = entered.next;
     return out;
 }
 
-bool is_access_code_superseded(const gateway& app, const sign_in_state& s)
+bool is_access_code_superseded(const gateway& app, const sign_in_state& state)
 {
     const auto on = enabled_providers(app);
-    return std::any_of(s.linked.begin(), s.linked.end(), [&](identity_provider provider) {
+    return std::any_of(state.linked.begin(), state.linked.end(), [&](identity_provider provider) {
         return on.contains(provider) ||
                (provider == identity_provider::telegram && !app.urls.telegram_bot.empty());
     });
@@ -189,45 +189,47 @@ bool is_access_code_superseded(const gateway& app, const sign_in_state& s)
 // Runs the same statements and the same comparison whether or not the email is known. While the limit is reached, the
 // right code is rejected like a wrong one; otherwise the response would reveal a right guess.
 access_code_attempt sign_in_with_access_code(
-    db::transaction& tx, const gateway& app, const http::request& request, attempt a)
+    db::transaction& tx, const gateway& app, const http::request& request, attempt code_attempt)
 {
     access_code_attempt out;
-    const auto whose = find_user_by_access_code(tx, app.keys, a.email, a.code);
-    auto s = load_sign_in_state(tx, a.keys, a.email, whose);
-    if (a.trusted_keys && lockout_remaining(s.failures, s.now)) {
-        a.keys = a.trusted_keys->second;
-        s = load_sign_in_state(tx, a.keys, a.email, a.trusted_keys->first);
+    const auto whose = find_user_by_access_code(tx, app.keys, code_attempt.email, code_attempt.code);
+    auto state = load_sign_in_state(tx, code_attempt.keys, code_attempt.email, whose);
+    if (code_attempt.trusted_keys && lockout_remaining(state.failures, state.now)) {
+        code_attempt.keys = code_attempt.trusted_keys->second;
+        state =
+            load_sign_in_state(tx, code_attempt.keys, code_attempt.email, code_attempt.trusted_keys->first);
     }
-    if (const auto wait = lockout_remaining(s.failures, s.now)) {
+    if (const auto wait = lockout_remaining(state.failures, state.now)) {
         out.result = attempt_outcome::must_wait;
         out.wait = *wait;
         return out;
     }
-    const auto user_id = s.user_id.value_or(base::uuid{});
-    const bool fits = verify_access_code(app.keys, user_id, a.code, s.access_code);
-    if (!fits || is_access_code_superseded(app, s) ||
-        !lock_access_code_if_current(tx, user_id, s.access_code))
+    const auto user_id = state.user_id.value_or(base::uuid{});
+    const bool fits = verify_access_code(app.keys, user_id, code_attempt.code, state.access_code);
+    if (!fits || is_access_code_superseded(app, state) ||
+        !lock_access_code_if_current(tx, user_id, state.access_code))
     {
-        record_sign_in_failure(tx, a.keys);
+        record_sign_in_failure(tx, code_attempt.keys);
         return out;
     }
     if (needs_extra_verification(tx, user_id) &&
-        !(a.session.stepik_proof && is_verified_owner(tx, user_id, *a.session.stepik_proof)))
+        !(code_attempt.session.stepik_proof &&
+            is_verified_owner(tx, user_id, *code_attempt.session.stepik_proof)))
     {
-        record_sign_in_failure(tx, a.keys); // each email counts as a failed attempt
+        record_sign_in_failure(tx, code_attempt.keys); // each email counts as a failed attempt
         out.result = attempt_outcome::code_insufficient;
-        if (app.passwords.can_send_email_to(a.email)) {
+        if (app.passwords.can_send_email_to(code_attempt.email)) {
             out.result = attempt_outcome::mailed;
-            save_emailed_link(tx, user_id, base::sha256(a.mail_token));
-            queue_account_email(
-                tx, app.keys, user_id, "sign_in_link", token_with_next_param(a.mail_token, a.next));
+            save_emailed_link(tx, user_id, base::sha256(code_attempt.mail_token));
+            queue_account_email(tx, app.keys, user_id, "sign_in_link",
+                token_with_next_param(code_attempt.mail_token, code_attempt.next));
         }
         return out;
     }
     visitor who;
     who.user_id = user_id;
-    a.session.user_id = user_id;
-    start_session(tx, who.as_actor(request), a.session);
+    code_attempt.session.user_id = user_id;
+    start_session(tx, who.as_actor(request), code_attempt.session);
     out.result = attempt_outcome::signed_in;
     out.user_id = user_id;
     return out;
@@ -254,10 +256,10 @@ async::task<http::response> login_page_with_email_error(gateway& app, const http
 {
     login_feedback feedback;
     feedback.email_error = std::move(error);
-    login_input t;
-    t.email = std::move(email);
-    t.next = std::move(next);
-    co_return co_await render_login_page(app, request, status, feedback, t);
+    login_input entered;
+    entered.email = std::move(email);
+    entered.next = std::move(next);
+    co_return co_await render_login_page(app, request, status, feedback, entered);
 }
 
 std::string email_validation_message(
@@ -282,8 +284,8 @@ http::response signed_out_response()
 
 async::task<http::response> login_page(gateway& app, http::request& request)
 {
-    login_input t;
-    t.next =
+    login_input entered;
+    entered.next =
         request.query.get("resume") ? saved_return_path(request) : request.query.get("next").value_or("");
     std::optional<request_session> session;
     try {
@@ -294,16 +296,16 @@ async::task<http::response> login_page(gateway& app, http::request& request)
     }
     // A public page treats a user who still owes the second factor as anonymous, and redirects them here.
     const bool lacks_factor = session && challenge_for_page(session->who.auth) != auth_challenge::none;
-    if (session && !request.query.get("again") && (!lacks_factor || allows_self_sign_up(t.next))) {
-        const reauth_required factor(auth_challenge::second_factor_code, safe_redirect_path(t.next));
+    if (session && !request.query.get("again") && (!lacks_factor || allows_self_sign_up(entered.next))) {
+        const reauth_required factor(auth_challenge::second_factor_code, safe_redirect_path(entered.next));
         auto on = lacks_factor ? redirect_to_reauth(app, request, session->who, factor)
-                               : http::response::redirect(safe_redirect_path(t.next));
+                               : http::response::redirect(safe_redirect_path(entered.next));
         on.headers.set("Cache-Control", "no-store");
         co_return on;
     }
     const login_feedback nothing;
-    auto page = co_await render_login_page(app, request, 200, nothing, t);
-    save_lesson_return_path(request, page, t.next);
+    auto page = co_await render_login_page(app, request, 200, nothing, entered);
+    save_lesson_return_path(request, page, entered.next);
     co_return page;
 }
 
@@ -315,59 +317,62 @@ async::task<http::response> login_form(gateway& app, http::request& request)
     if (!is_sign_in_method_enabled(app, "code"))
         co_return app.pages.error_page(404, reader_of(request));
     std::string csrf;
-    const auto t = parse_login_form_or_empty(request, csrf);
+    const auto entered = parse_login_form_or_empty(request, csrf);
     login_feedback feedback;
     if (const auto error_text = login_csrf_error(app, request, login_purpose, csrf); !error_text.empty()) {
-        log_failed_sign_in(app, request, "code", "refused", t.email);
+        log_failed_sign_in(app, request, "code", "refused", entered.email);
         feedback.error = translate_for_request(app, request, error_text);
-        co_return co_await render_login_page(app, request, 403, feedback, t);
+        co_return co_await render_login_page(app, request, 403, feedback, entered);
     }
     // Input that can't be a code or an address does not count as a guess.
-    if (is_malformed_email(t.email) || input::normalize_access_code(t.code).size() != code_digits) {
-        log_failed_sign_in(app, request, "code", "wrong", t.email);
-        feedback.error = is_malformed_email(t.email) ? email_validation_message(app, request, t.email)
-                                                     : translate_for_request(app, request, wrong_code_text);
-        co_return co_await render_login_page(app, request, 422, feedback, t);
+    if (is_malformed_email(entered.email) || input::normalize_access_code(entered.code).size() != code_digits)
+    {
+        log_failed_sign_in(app, request, "code", "wrong", entered.email);
+        feedback.error = is_malformed_email(entered.email)
+                             ? email_validation_message(app, request, entered.email)
+                             : translate_for_request(app, request, wrong_code_text);
+        co_return co_await render_login_page(app, request, 422, feedback, entered);
     }
 
     const auto token = generate_token(); // never reuse a token that the browser brought
-    const auto a = make_code_attempt(app, request, t, token);
+    const auto code_attempt = make_code_attempt(app, request, entered, token);
     try {
-        auto mine = co_await begin_throttled_attempt(app, request, a.keys);
+        auto mine = co_await begin_throttled_attempt(app, request, code_attempt.keys);
         access_code_attempt done;
         if (mine.wait) {
             done.result = attempt_outcome::must_wait;
             done.wait = *mine.wait;
         }
         else {
-            done = co_await app.db.transact(
-                [&](db::transaction& tx) { return sign_in_with_access_code(tx, app, request, a); });
+            done = co_await app.db.transact([&](db::transaction& tx) {
+                return sign_in_with_access_code(tx, app, request, code_attempt);
+            });
         }
         if (done.result == attempt_outcome::signed_in) {
             count_sign_in("signed_in");
-            const auto first = co_await landing_path(app, token, t.next);
+            const auto first = co_await landing_path(app, token, entered.next);
             auto response = signed_in_response(token, permanent_method_path(first), "code");
-            trust_browser_for_account(app, t.email, done.user_id, "code", response);
+            trust_browser_for_account(app, entered.email, done.user_id, "code", response);
             co_return response;
         }
         if (done.result == attempt_outcome::wrong)
             mine.record_failure();
         if (done.result == attempt_outcome::must_wait) {
-            log_failed_sign_in(app, request, "code", "must_wait", t.email);
+            log_failed_sign_in(app, request, "code", "must_wait", entered.email);
             feedback.error = too_many_attempts_message(app, request, done.wait);
-            auto page = co_await render_login_page(app, request, 429, feedback, t);
+            auto page = co_await render_login_page(app, request, 429, feedback, entered);
             co_return with_retry_after(done.wait, std::move(page));
         }
         if (done.result == attempt_outcome::mailed) {
-            log_failed_sign_in(app, request, "code", "half", t.email);
+            log_failed_sign_in(app, request, "code", "half", entered.email);
             feedback.next_step = translate_for_request(app, request, link_emailed_text);
-            co_return co_await render_login_page(app, request, 200, feedback, t);
+            co_return co_await render_login_page(app, request, 200, feedback, entered);
         }
         const bool is_correct = done.result == attempt_outcome::code_insufficient;
-        log_failed_sign_in(app, request, "code", is_correct ? "refused" : "wrong", t.email);
+        log_failed_sign_in(app, request, "code", is_correct ? "refused" : "wrong", entered.email);
         feedback.error =
             translate_for_request(app, request, is_correct ? code_insufficient_text : wrong_code_text);
-        co_return co_await render_login_page(app, request, 422, feedback, t);
+        co_return co_await render_login_page(app, request, 422, feedback, entered);
     }
     catch (const base::dependency_down&) {
     }

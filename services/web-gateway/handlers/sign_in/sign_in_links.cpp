@@ -185,11 +185,11 @@ async::task<http::response> sign_in_link_form(gateway& app, http::request& reque
     std::string next;
     try {
         if (is_form_type(request.headers.get("Content-Type").value_or(""))) {
-            auto f = form::parse(request.body);
-            csrf = f.text("csrf");
-            token = f.text("token");
-            next = f.text_or("next", "");
-            f.reject_unread_fields();
+            auto submitted = form::parse(request.body);
+            csrf = submitted.text("csrf");
+            token = submitted.text("token");
+            next = submitted.text_or("next", "");
+            submitted.reject_unread_fields();
         }
     }
     catch (const request_error&) {

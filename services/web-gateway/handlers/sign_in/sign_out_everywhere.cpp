@@ -66,27 +66,28 @@ nlohmann::json sign_in_method_checkboxes(
     if (methods.empty())
         return out;
     out["methods"] = nlohmann::json::array();
-    for (const auto& w : methods) {
+    for (const auto& method : methods) {
         nlohmann::json one;
-        one["name"] = w.name;
-        one["title"] = w.is_api_key()    ? tr.text(say("API key {name}"), {{"name", w.title}})
-                       : w.title.empty() ? tr.text(say("Password"))
-                                         : w.title;
-        one["shown"] = w.display_name;
-        one["since"] =
-            w.since ? tr.text(say("added {when}"), {{"when", tr.format_time(*w.since)}}) : std::string();
-        one["used"] = w.last_used ? tr.text(say("last used {when}"), {{"when", tr.time_ago(*w.last_used)}})
-                                  : tr.text(say("never used"));
-        one["ticked"] = !w.is_new || w.name == canonical_method_name(signed_in_by);
-        one["is_new"] = w.is_new;
+        one["name"] = method.name;
+        one["title"] = method.is_api_key()    ? tr.text(say("API key {name}"), {{"name", method.title}})
+                       : method.title.empty() ? tr.text(say("Password"))
+                                              : method.title;
+        one["shown"] = method.display_name;
+        one["since"] = method.since ? tr.text(say("added {when}"), {{"when", tr.format_time(*method.since)}})
+                                    : std::string();
+        one["used"] = method.last_used
+                          ? tr.text(say("last used {when}"), {{"when", tr.time_ago(*method.last_used)}})
+                          : tr.text(say("never used"));
+        one["ticked"] = !method.is_new || method.name == canonical_method_name(signed_in_by);
+        one["is_new"] = method.is_new;
         out["methods"].push_back(std::move(one));
     }
     return out;
 }
 
-std::set<std::string> parse_kept_methods(form& f)
+std::set<std::string> parse_kept_methods(form& submitted)
 {
-    const auto selected = f.checked_boxes("keep-");
+    const auto selected = submitted.checked_boxes("keep-");
     return {selected.begin(), selected.end()};
 }
 

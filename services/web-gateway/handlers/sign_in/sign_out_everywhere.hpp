@@ -22,7 +22,7 @@ namespace coursegate::web_gateway {
 nlohmann::json sign_in_method_checkboxes(
     const page_translator& tr, const std::vector<sign_in_method>& methods, std::string_view signed_in_by);
 
-std::set<std::string> parse_kept_methods(form& f);
+std::set<std::string> parse_kept_methods(form& submitted);
 
 // /profile/sessions/end-all: signing out everywhere.
 async::task<http::response> sign_out_everywhere_page(

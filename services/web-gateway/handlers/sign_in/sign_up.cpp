@@ -19,13 +19,13 @@ bool is_invitation_page(std::string_view path)
 bool allows_self_sign_up(const std::string& next)
 {
     const auto path = next.substr(0, next.find_first_of("?#"));
-    const auto fits = [&](const slices::route& r) {
-        return r.method == "GET" && r.open_to == slices::audience::anybody &&
-               slices::patterns_overlap(r.path, path);
+    const auto fits = [&](const slices::route& route) {
+        return route.method == "GET" && route.open_to == slices::audience::anybody &&
+               slices::patterns_overlap(route.path, path);
     };
     return is_invitation_page(path) || path == "/help/ask" ||
            std::ranges::any_of(slices::enabled_slices(),
-               [&](const slices::slice& s) { return std::ranges::any_of(s.routes, fits); });
+               [&](const slices::slice& slice) { return std::ranges::any_of(slice.routes, fits); });
 }
 
 } // namespace coursegate::web_gateway

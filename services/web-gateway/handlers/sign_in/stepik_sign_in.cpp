@@ -43,17 +43,17 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
     const auto token = generate_token(); // never reuse a token that the browser brought
     const auto session = prepare_session(request, token, "stepik");
     const auto cookie = generate_token();
-    stepik_sign_up_options n;
-    n.language = reader_of(request).language;
-    n.mail_domain = boomstream::placeholder_email_domain(app.urls.site);
-    n.creates_new_account = creates_new_account;
-    n.needs_no_course = creates_new_account || allows_self_sign_up(next);
-    n.confirm_first = !is_new && is_returning_browser(request);
+    stepik_sign_up_options options;
+    options.language = reader_of(request).language;
+    options.mail_domain = boomstream::placeholder_email_domain(app.urls.site);
+    options.creates_new_account = creates_new_account;
+    options.needs_no_course = creates_new_account || allows_self_sign_up(next);
+    options.confirm_first = !is_new && is_returning_browser(request);
     const auto how = co_await app.db.transact([&](db::transaction& tx) {
         visitor signing;
         actor by = signing.as_actor(request);
         by.who = "sign-in/stepik";
-        const auto arrived = find_or_create_by_stepik(tx, app.keys, by, who, n);
+        const auto arrived = find_or_create_by_stepik(tx, app.keys, by, who, options);
         if (arrived.status == stepik_match_status::has_account ||
             arrived.status == stepik_match_status::not_enrolled)
             save_stepik_proof(tx, base::sha256(cookie), {who, next});
@@ -85,12 +85,12 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
 } // namespace
 
 async::task<http::response> handle_stepik_sign_in(
-    gateway& app, http::request& request, stepik_visitor v, std::string next, bool is_new)
+    gateway& app, http::request& request, stepik_visitor stepik_user, std::string next, bool is_new)
 {
     bool is_known = false;
     std::vector<std::int64_t> courses;
     co_await app.db.transact([&](db::transaction& tx) {
-        is_known = is_verified_stepik_account(tx, v.who.id);
+        is_known = is_verified_stepik_account(tx, stepik_user.who.id);
         if (is_known) {
             courses = courses_using_student_tokens(tx); // sweeps find the enrollments in all others
             return;
@@ -99,10 +99,10 @@ async::task<http::response> handle_stepik_sign_in(
         for (const auto& c : list_courses(tx))
             courses.push_back(c.id);
     });
-    auto who = v.who;
+    auto who = stepik_user.who;
     if (!is_known || !courses.empty())
         who = co_await app.user_limits.yield_share_during(
-            request, app.providers.stepik->load_account_details(std::move(v), std::move(courses)));
+            request, app.providers.stepik->load_account_details(std::move(stepik_user), std::move(courses)));
     co_return co_await complete_stepik_sign_in(app, request, std::move(who), std::move(next), false, is_new);
 }
 
@@ -156,10 +156,10 @@ async::task<http::response> create_stepik_account_form(gateway& app, http::reque
     bool wants_to_buy = false;
     try {
         if (is_form_type(request.headers.get("Content-Type").value_or(""))) {
-            auto f = form::parse(request.body);
-            csrf = f.text("csrf");
-            wants_to_buy = f.text_or("wants", "") == "shop";
-            f.reject_unread_fields();
+            auto submitted = form::parse(request.body);
+            csrf = submitted.text("csrf");
+            wants_to_buy = submitted.text_or("wants", "") == "shop";
+            submitted.reject_unread_fields();
         }
     }
     catch (const request_error&) {

@@ -17,7 +17,7 @@ namespace coursegate::web_gateway {
 // Handles a person who has just given consent at Stepik and wants to go to `next`. `is_new`: the person has answered
 // "Already have an account?" with no.
 async::task<http::response> handle_stepik_sign_in(
-    gateway& app, http::request& request, stepik_visitor v, std::string next, bool is_new);
+    gateway& app, http::request& request, stepik_visitor stepik_user, std::string next, bool is_new);
 
 // What the sign-in page tells the person whom Stepik has verified in this browser: {"who", "has_account" {"email",
 // "may_begin", "way", "method_url"}, "not_listed" {"site"}}. Null: there is no such person.

@@ -107,10 +107,10 @@ request_error verification_failed_error(const char* field, std::string why)
 
 nlohmann::json link_result_json(db::transaction& tx, const base::uuid& user_id, bool is_new)
 {
-    const auto u = find_user(tx, user_id);
+    const auto account = find_user(tx, user_id);
     nlohmann::json out;
     out["user_id"] = base::to_string(user_id);
-    out["first_name"] = u ? u->first_name : std::string();
+    out["first_name"] = account ? account->first_name : std::string();
     out["is_new"] = is_new;
     return out;
 }
@@ -155,15 +155,15 @@ stored_response link_telegram_account(db::transaction& tx, const api_call& call,
 }
 
 stored_response request_link_confirmation(db::transaction& tx, const telegram_account& telegram,
-    const link_confirmation& q, const std::vector<std::string>& ending_methods = {})
+    const link_confirmation& confirmation, const std::vector<std::string>& ending_methods = {})
 {
     nlohmann::json out;
     out["ending_sign_in_methods"] = ending_methods;
-    out["question"] = base::to_string(save_link_confirmation(tx, telegram.id, q));
-    for (const auto& a : load_link_candidates(tx, q.user_ids))
-        out["accounts"].push_back({{"name", a.name}, {"email", a.email}, {"made_by", a.made_by},
-            {"is_self_registered", a.is_self_registered}, {"has_stepik", a.has_stepik},
-            {"purchases", a.purchases}});
+    out["question"] = base::to_string(save_link_confirmation(tx, telegram.id, confirmation));
+    for (const auto& candidate : load_link_candidates(tx, confirmation.user_ids))
+        out["accounts"].push_back({{"name", candidate.name}, {"email", candidate.email},
+            {"made_by", candidate.made_by}, {"is_self_registered", candidate.is_self_registered},
+            {"has_stepik", candidate.has_stepik}, {"purchases", candidate.purchases}});
     return json_response(202, out);
 }
 
@@ -263,22 +263,22 @@ stored_response link_by_phone(db::transaction& tx, const api_call& call, const t
 }
 
 stored_response link_by_credentials(db::transaction& tx, const gateway& app, const api_call& call,
-    const link_credentials& p, const telegram_account& telegram)
+    const link_credentials& credentials, const telegram_account& telegram)
 {
-    if (p.token)
-        return link_by_token(tx, call, telegram, base::sha256(*p.token), p);
-    if (p.phone)
-        return link_by_phone(
-            tx, call, telegram, unclaimed_accounts_by_phone(tx, *p.phone), p.needs_confirmation);
-    if (p.question) {
-        const auto asked = consume_link_confirmation(tx, telegram.id, *p.question);
+    if (credentials.token)
+        return link_by_token(tx, call, telegram, base::sha256(*credentials.token), credentials);
+    if (credentials.phone)
+        return link_by_phone(tx, call, telegram, unclaimed_accounts_by_phone(tx, *credentials.phone),
+            credentials.needs_confirmation);
+    if (credentials.question) {
+        const auto asked = consume_link_confirmation(tx, telegram.id, *credentials.question);
         if (!asked)
             return already_linked_or_error(tx, telegram, "question",
                 "This confirmation request has already been answered or has expired.");
-        return asked->token_hash ? link_by_token(tx, call, telegram, *asked->token_hash, p)
+        return asked->token_hash ? link_by_token(tx, call, telegram, *asked->token_hash, credentials)
                                  : link_by_phone(tx, call, telegram, asked->user_ids, false);
     }
-    const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(app, telegram.id, *p.code));
+    const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(app, telegram.id, *credentials.code));
     if (tried.email)
         return link_by_email(tx, app, call, telegram, *tried.email, telegram.language.value_or("en"));
     if (!tried.is_pending)
@@ -353,14 +353,16 @@ async::task<http::response> link_telegram_route(gateway& app, api_call& call)
 {
     body_reader body(call.request);
     const auto telegram = parse_telegram_account(body);
-    const auto p = parse_link_credentials(body);
+    const auto credentials = parse_link_credentials(body);
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) { return link_by_credentials(tx, app, call, p, telegram); };
+    auto work = [&](db::transaction& tx) {
+        return link_by_credentials(tx, app, call, credentials, telegram);
+    };
     const auto failed = [&] {
         log_failed_sign_in(app, call.request,
-            p.code    ? "telegram_code"
-            : p.phone ? "phone"
-                      : "telegram_link",
+            credentials.code    ? "telegram_code"
+            : credentials.phone ? "phone"
+                                : "telegram_link",
             "wrong", "telegram/" + std::to_string(telegram.id));
     };
     try {

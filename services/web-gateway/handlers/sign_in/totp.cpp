@@ -56,19 +56,19 @@ base::secret generate_totp_secret()
     return base::secret(base::random_bytes(secret_bytes));
 }
 
-std::string format_totp_secret(const base::secret& s)
+std::string format_totp_secret(const base::secret& secret)
 {
-    return group_characters(base32(s.expose()), ' ');
+    return group_characters(base32(secret.expose()), ' ');
 }
 
-totp_qr_code make_totp_qr_code(const base::secret& s, const std::string& account)
+totp_qr_code make_totp_qr_code(const base::secret& secret, const std::string& account)
 {
     auto name = site::name_of_school();
     std::erase(name, ':'); // a colon separates issuer and account
     const auto issuer = base::percent_encode(name);
     totp_qr_code out;
     out.uri = "otpauth://totp/" + issuer + ":" + base::percent_encode(account) +
-              "?secret=" + base32(s.expose()) + "&issuer=" + issuer;
+              "?secret=" + base32(secret.expose()) + "&issuer=" + issuer;
     const auto code = images::make_qr_code(out.uri);
     out.size = code.side;
     out.path = images::svg_path_of(code);
@@ -76,12 +76,12 @@ totp_qr_code make_totp_qr_code(const base::secret& s, const std::string& account
 }
 
 std::optional<std::int64_t> verify_totp_code(
-    const base::secret& s, const std::string& digits, base::time_point now)
+    const base::secret& secret, const std::string& digits, base::time_point now)
 {
     init_liboath();
     if (digits.size() != 6 || digits.find_first_not_of("0123456789") != digits.npos)
         return std::nullopt;
-    const auto& key = s.expose();
+    const auto& key = secret.expose();
     const auto seconds = std::chrono::system_clock::to_time_t(now);
     int away = 0;
     if (oath_totp_validate2(

@@ -16,7 +16,7 @@ namespace coursegate::web_gateway {
 base::secret generate_totp_secret(); // 20 random bytes
 
 // "JBSW Y3DP …": as people type it.
-std::string format_totp_secret(const base::secret& s);
+std::string format_totp_secret(const base::secret& secret);
 
 struct totp_qr_code
 {
@@ -25,12 +25,12 @@ struct totp_qr_code
     std::string uri;  // the otpauth URL, which an app on the same device can open
 };
 // The app labels the entry with the school's name and `account`.
-totp_qr_code make_totp_qr_code(const base::secret& s, const std::string& account);
+totp_qr_code make_totp_qr_code(const base::secret& secret, const std::string& account);
 
 // The 30-second step that `digits` belong to: the current one, the previous or the next. Nullopt: the digits are
 // wrong.
 std::optional<std::int64_t> verify_totp_code(
-    const base::secret& s, const std::string& digits, base::time_point now);
+    const base::secret& secret, const std::string& digits, base::time_point now);
 
 // Ten single-use codes for a person who has lost the device. They are split into groups for copying.
 std::vector<std::string> generate_recovery_codes();

@@ -66,11 +66,11 @@ second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& 
     const actor& by, const attempt_keys& keys, const std::string& entered)
 {
     second_factor_attempt out;
-    const auto s = load_sign_in_state(tx, keys, "");
+    const auto state = load_sign_in_state(tx, keys, "");
     out.is_valid = just_passed_second_factor(tx, who.session_id); // the form was sent twice
     if (out.is_valid)
         return out;
-    out.wait = lockout_remaining(s.failures, s.now);
+    out.wait = lockout_remaining(state.failures, state.now);
     if (out.wait)
         return out;
     const auto factor = load_second_factor(tx, app.keys, who.user_id);
@@ -82,7 +82,7 @@ second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& 
         record_second_factor_passed(tx, who.session_id);
     else
         record_sign_in_failure(tx, keys);
-    if (!out.is_valid && s.failures.of_account + 1 == max_failures_per_account)
+    if (!out.is_valid && state.failures.of_account + 1 == max_failures_per_account)
         queue_security_alert(tx, who.user_id, security_change::changed,
             say("Someone passed the first sign-in step for your account and tried to guess the two-factor code"));
     return out;

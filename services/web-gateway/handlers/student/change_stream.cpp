@@ -25,10 +25,10 @@ constexpr std::int64_t max_page_age = 1000;
 
 std::string named_sse_event(std::string name)
 {
-    http::sse_event e;
-    e.event = std::move(name);
-    e.data = "1";
-    return http::format_sse(e);
+    http::sse_event event;
+    event.event = std::move(name);
+    event.data = "1";
+    return http::format_sse(event);
 }
 
 // Events that arrive together are sent as one. The server cancels the wait when the reader has gone.

@@ -33,16 +33,17 @@ nlohmann::json next_step_links(
     auto out = nlohmann::json::array();
     std::int64_t unwatched = 0;
     for (const auto& m : finished.modules)
-        unwatched += std::ranges::count_if(m.lessons,
-            [](const lesson_view& l) { return l.state == display_state::open && !l.video.is_watched; });
+        unwatched += std::ranges::count_if(m.lessons, [](const lesson_view& lesson) {
+            return lesson.state == display_state::open && !lesson.video.is_watched;
+        });
     if (unwatched > 0 && finished.next.has_video())
         out.push_back({{"path", finished.card->lesson.path}, {"label", finished.card->lesson.title},
             {"about",
                 tr.plural(say("{n} video left to watch"), say("{n} videos left to watch"), unwatched)}});
-    for (const auto& c : all.courses)
-        if (!c.progress.is_complete())
-            out.push_back({{"path", "/dashboard?course=" + std::to_string(c.course_id)}, {"label", c.title},
-                {"about", c.progress.label}});
+    for (const auto& course : all.courses)
+        if (!course.progress.is_complete())
+            out.push_back({{"path", "/dashboard?course=" + std::to_string(course.course_id)},
+                {"label", course.title}, {"about", course.progress.label}});
     if (site::current_school().sells_anything)
         out.push_back({{"path", slices::find_page_by_role(slices::page_role::shop).path},
             {"label", tr.text(say("Choose your next course"))}, {"about", ""}});

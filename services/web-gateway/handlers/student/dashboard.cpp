@@ -33,63 +33,63 @@ void write_json_array(json_writer& out, std::string_view name, const std::vector
     out.end_list();
 }
 
-void write_json(json_writer& out, const progress_view& p)
+void write_json(json_writer& out, const progress_view& progress)
 {
-    out.member("progress", p.label);
-    out.member("passed", p.passed);
-    out.member("passable", p.passable);
-    out.member("open", p.open);
+    out.member("progress", progress.label);
+    out.member("passed", progress.passed);
+    out.member("passable", progress.passable);
+    out.member("open", progress.open);
 }
 
-void write_json(json_writer& out, const lesson_view& l)
+void write_json(json_writer& out, const lesson_view& lesson)
 {
     out.begin_object();
-    out.member("course_id", l.course_id);
-    out.member("lesson_id", l.lesson_id);
-    out.member("title", l.title);
-    out.member("path", l.path);
-    out.member("state", base::api_name_of(l.state));
-    out.member("state_label", l.state_label);
-    out.member("sentence", l.sentence);
-    out.member("action", l.action);
-    out.member("link", l.link.empty() ? std::nullopt : std::optional(l.link));
-    out.member(
-        "unlock_not_before", l.not_before ? std::optional(base::to_iso8601(*l.not_before)) : std::nullopt);
+    out.member("course_id", lesson.course_id);
+    out.member("lesson_id", lesson.lesson_id);
+    out.member("title", lesson.title);
+    out.member("path", lesson.path);
+    out.member("state", base::api_name_of(lesson.state));
+    out.member("state_label", lesson.state_label);
+    out.member("sentence", lesson.sentence);
+    out.member("action", lesson.action);
+    out.member("link", lesson.link.empty() ? std::nullopt : std::optional(lesson.link));
+    out.member("unlock_not_before",
+        lesson.not_before ? std::optional(base::to_iso8601(*lesson.not_before)) : std::nullopt);
     out.end_object();
 }
 
-void write_json(json_writer& out, const module_view& m)
+void write_json(json_writer& out, const module_view& section)
 {
     out.begin_object();
-    out.member("module_id", m.module_id);
-    out.member("title", m.title);
-    write_json(out, m.progress);
-    write_json_array(out, "lessons", m.lessons, write_json);
+    out.member("module_id", section.module_id);
+    out.member("title", section.title);
+    write_json(out, section.progress);
+    write_json_array(out, "lessons", section.lessons, write_json);
     out.end_object();
 }
 
-void write_json(json_writer& out, const course_view& c)
+void write_json(json_writer& out, const course_view& course)
 {
     out.begin_object();
-    out.member("course_id", c.course_id);
-    out.member("title", c.title);
-    out.member(
-        "last_read_at", c.last_read_at ? std::optional(base::to_iso8601(*c.last_read_at)) : std::nullopt);
-    out.member("last_synced_label", c.last_synced_text);
-    out.member("can_refresh_progress", c.can_refresh_progress);
-    out.member("check", c.check);
-    out.member("access_expiry_label", c.end);
-    if (c.certificate) {
+    out.member("course_id", course.course_id);
+    out.member("title", course.title);
+    out.member("last_read_at",
+        course.last_read_at ? std::optional(base::to_iso8601(*course.last_read_at)) : std::nullopt);
+    out.member("last_synced_label", course.last_synced_text);
+    out.member("can_refresh_progress", course.can_refresh_progress);
+    out.member("check", course.check);
+    out.member("access_expiry_label", course.end);
+    if (course.certificate) {
         out.name("certificate");
         out.begin_object();
-        out.member("state", base::api_name_of(c.certificate->state));
-        out.member("sentence", c.certificate->sentence);
-        out.member("action", c.certificate->action);
-        out.member("path", c.certificate->path);
+        out.member("state", base::api_name_of(course.certificate->state));
+        out.member("sentence", course.certificate->sentence);
+        out.member("action", course.certificate->action);
+        out.member("path", course.certificate->path);
         out.end_object();
     }
-    write_json(out, c.progress);
-    write_json_array(out, "modules", c.modules, write_json);
+    write_json(out, course.progress);
+    write_json_array(out, "modules", course.modules, write_json);
     out.end_object();
 }
 

@@ -60,46 +60,46 @@ private:
 class lesson_fields final : public mustache::fields
 {
 public:
-    explicit lesson_fields(const lesson_view& l) : l_(l)
+    explicit lesson_fields(const lesson_view& lesson) : view_(lesson)
     {
-        if (l.video.seconds > 0)
-            length_ = courses::format_video_time(l.video.seconds);
-        if (l.video.position > 0)
-            position_ = courses::format_video_time(l.video.position);
+        if (lesson.video.seconds > 0)
+            length_ = courses::format_video_time(lesson.video.seconds);
+        if (lesson.video.position > 0)
+            position_ = courses::format_video_time(lesson.video.position);
     }
 
     value find(std::string_view name) const override
     {
         if (name == "lesson_id")
-            return l_.lesson_id;
+            return view_.lesson_id;
         if (name == "title")
-            return std::string_view(l_.title);
+            return std::string_view(view_.title);
         if (name == "path")
-            return std::string_view(l_.path);
+            return std::string_view(view_.path);
         if (name == "state")
-            return style_of(l_.state);
+            return style_of(view_.state);
         if (name == "icon")
-            return is_watched() ? std::string_view("eye") : l_.icon;
+            return is_watched() ? std::string_view("eye") : view_.icon;
         if (name == "state_label")
-            return std::string_view(l_.state_label);
+            return std::string_view(view_.state_label);
         if (name == "sentence")
-            return std::string_view(l_.brief.empty() ? l_.sentence : l_.brief);
+            return std::string_view(view_.brief.empty() ? view_.sentence : view_.brief);
         if (name == "action")
-            return std::string_view(l_.button.empty() ? l_.action : l_.button);
+            return std::string_view(view_.button.empty() ? view_.action : view_.button);
         if (name == "link")
-            return std::string_view(l_.link);
+            return std::string_view(view_.link);
         if (name == "to_author")
-            return l_.to_author;
+            return view_.to_author;
         if (name == "is_open")
-            return l_.state == courses::display_state::open;
+            return view_.state == courses::display_state::open;
         if (name == "unfolded")
-            return l_.expanded;
+            return view_.expanded;
         if (name == "says_more")
-            return l_.has_extra_message;
+            return view_.has_extra_message;
         if (name == "part")
-            return std::int64_t{l_.video.part};
+            return std::int64_t{view_.video.part};
         if (name == "poster")
-            return std::string_view(l_.video.poster);
+            return std::string_view(view_.video.poster);
         if (name == "length")
             return std::string_view(length_);
         if (name == "position")
@@ -107,22 +107,22 @@ public:
         if (name == "is_watched")
             return is_watched();
         if (name == "is_done")
-            return l_.is_done;
+            return view_.is_done;
         if (name == "unlock_day")
-            return std::string_view(l_.unlock_day);
+            return std::string_view(view_.unlock_day);
         if (name == "task_count")
-            return std::string_view(l_.task_count);
+            return std::string_view(view_.task_count);
         if (name == "passed")
-            return std::int64_t{l_.solved};
+            return std::int64_t{view_.solved};
         if (name == "total")
-            return std::int64_t{l_.tasks};
+            return std::int64_t{view_.tasks};
         return {};
     }
 
 private:
-    bool is_watched() const { return l_.state == courses::display_state::open && l_.video.is_watched; }
+    bool is_watched() const { return view_.state == courses::display_state::open && view_.video.is_watched; }
 
-    const lesson_view& l_;
+    const lesson_view& view_;
     std::string length_;
     std::string position_;
 };
@@ -130,17 +130,17 @@ private:
 class card_fields final : public mustache::fields
 {
 public:
-    explicit card_fields(const next_step_card& c) : c_(c), lesson_(c.lesson) {}
+    explicit card_fields(const next_step_card& card) : view_(card), lesson_(card.lesson) {}
 
     value find(std::string_view name) const override
     {
         if (name == "words")
-            return std::string_view(c_.label);
-        const auto& video = c_.lesson.video;
+            return std::string_view(view_.label);
+        const auto& video = view_.lesson.video;
         if (name == "part_title")
-            return std::string_view(c_.lesson.title);
-        if (name == "number" && c_.lesson.number > 0)
-            return std::int64_t{c_.lesson.number};
+            return std::string_view(view_.lesson.title);
+        if (name == "number" && view_.lesson.number > 0)
+            return std::int64_t{view_.lesson.number};
         if (name == "elapsed")
             return std::int64_t{video.elapsed};
         if (name == "seconds" && video.seconds > 0)
@@ -151,120 +151,121 @@ public:
     }
 
 private:
-    const next_step_card& c_;
+    const next_step_card& view_;
     lesson_fields lesson_;
 };
 
 class module_fields final : public mustache::fields
 {
 public:
-    explicit module_fields(const module_view& m) : m_(m), lessons_(m.lessons) {}
+    explicit module_fields(const module_view& section) : view_(section), lessons_(section.lessons) {}
 
     value find(std::string_view name) const override
     {
         if (name == "module_id")
-            return m_.module_id;
+            return view_.module_id;
         if (name == "title")
-            return std::string_view(m_.title);
+            return std::string_view(view_.title);
         if (name == "count")
-            return std::string_view(m_.progress.count);
+            return std::string_view(view_.progress.count);
         if (name == "is_counted")
-            return m_.progress.passable > 0;
+            return view_.progress.passable > 0;
         if (name == "unfolded")
-            return m_.expanded;
+            return view_.expanded;
         if (name == "lessons")
             return &lessons_;
         return {};
     }
 
 private:
-    const module_view& m_;
+    const module_view& view_;
     list_of<lesson_view, lesson_fields> lessons_;
 };
 
 class course_fields final : public mustache::fields
 {
 public:
-    explicit course_fields(const course_view& c) : c_(c), modules_(c.modules), recordings_(c.recordings)
+    explicit course_fields(const course_view& course)
+        : view_(course), modules_(course.modules), recordings_(course.recordings)
     {
-        if (c.card)
-            card_.emplace(*c.card);
+        if (course.card)
+            card_.emplace(*course.card);
     }
 
     value find(std::string_view name) const override
     {
         if (name == "course_id")
-            return c_.course_id;
+            return view_.course_id;
         if (name == "course_title")
-            return std::string_view(c_.title);
+            return std::string_view(view_.title);
         if (name == "end")
-            return std::string_view(c_.end);
+            return std::string_view(view_.end);
         if (name == "progress")
-            return std::string_view(c_.progress.label);
+            return std::string_view(view_.progress.label);
         if (name == "passed")
-            return c_.progress.passed;
+            return view_.progress.passed;
         if (name == "total")
-            return c_.progress.passable;
+            return view_.progress.passable;
         if (name == "is_counted")
-            return c_.progress.passable > 0;
+            return view_.progress.passable > 0;
         if (name == "count")
-            return std::string_view(c_.progress.count);
+            return std::string_view(view_.progress.count);
         if (name == "is_selected")
-            return c_.is_selected;
+            return view_.is_selected;
         if (name == "is_finished")
-            return c_.progress.is_complete();
+            return view_.progress.is_complete();
         if (name == "cover")
-            return std::string_view(c_.cover);
+            return std::string_view(view_.cover);
         if (name == "card" && card_ &&
-            c_.next.what != courses::next_action::kind::closed) // `lapse` says that
+            view_.next.what != courses::next_action::kind::closed) // `lapse` says that
             return &*card_;
         if (name == "lapse") // never missing, or the switcher would repeat the selected course's
-            return c_.lapse ? std::string_view(c_.lapse->sentence) : std::string_view();
-        if (name == "lapse_action" && c_.lapse)
-            return std::string_view(c_.lapse->action);
-        if (name == "lapse_link" && c_.lapse)
-            return std::string_view(c_.lapse->link);
-        if (name == "certificate" && c_.certificate)
-            return std::string_view(c_.certificate->sentence);
-        if (name == "certificate_action" && c_.certificate)
-            return std::string_view(c_.certificate->action);
-        if (name == "certificate_path" && c_.certificate)
-            return std::string_view(c_.certificate->path);
+            return view_.lapse ? std::string_view(view_.lapse->sentence) : std::string_view();
+        if (name == "lapse_action" && view_.lapse)
+            return std::string_view(view_.lapse->action);
+        if (name == "lapse_link" && view_.lapse)
+            return std::string_view(view_.lapse->link);
+        if (name == "certificate" && view_.certificate)
+            return std::string_view(view_.certificate->sentence);
+        if (name == "certificate_action" && view_.certificate)
+            return std::string_view(view_.certificate->action);
+        if (name == "certificate_path" && view_.certificate)
+            return std::string_view(view_.certificate->path);
         if (name == "certificate_is_reached")
-            return c_.certificate && c_.certificate->is_reached();
+            return view_.certificate && view_.certificate->is_reached();
         if (name == "stepik_benefit")
-            return std::string_view(c_.stepik_benefit);
+            return std::string_view(view_.stepik_benefit);
         if (name == "stepik_action")
-            return std::string_view(c_.stepik_action);
+            return std::string_view(view_.stepik_action);
         if (name == "stepik_link")
-            return std::string_view(c_.stepik_link);
+            return std::string_view(view_.stepik_link);
         if (name == "fresh")
-            return std::string_view(c_.last_synced_text);
+            return std::string_view(view_.last_synced_text);
         if (name == "can_refresh_progress")
-            return c_.can_refresh_progress;
+            return view_.can_refresh_progress;
         if (name == "check")
-            return std::string_view(c_.check);
+            return std::string_view(view_.check);
         if (name == "has_lessons")
-            return !c_.modules.empty();
+            return !view_.modules.empty();
         if (name == "modules")
             return &modules_;
         if (name == "has_recordings")
-            return !c_.recordings.empty();
+            return !view_.recordings.empty();
         if (name == "items")
             return &recordings_;
         if (name == "lesson_is_primary")
-            return c_.primary == course_action::lesson;
+            return view_.primary == course_action::lesson;
         if (name == "certificate_is_primary")
-            return c_.primary == course_action::certificate;
+            return view_.primary == course_action::certificate;
         if (name == "renewal_is_primary")
-            return c_.primary == course_action::renewal;
+            return view_.primary == course_action::renewal;
         if (name == "results_is_primary")
-            return c_.primary == course_action::results;
+            return view_.primary == course_action::results;
         return {};
     }
 
 private:
-    const course_view& c_;
+    const course_view& view_;
     list_of<module_view, module_fields> modules_;
     list_of<item_view, item_fields> recordings_;
     std::optional<card_fields> card_{};
@@ -352,16 +353,16 @@ std::string lesson_path(const viewed_student& student, std::int64_t course_id, s
     return student.path + "/view-as/" + std::to_string(course_id) + "/" + std::to_string(lesson_id);
 }
 
-http::response render_courses(
-    const pages& p, const dashboard_view& dashboard, const reader& seen_by, const viewed_student* student)
+http::response render_courses(const pages& renderer, const dashboard_view& dashboard, const reader& seen_by,
+    const viewed_student* student)
 {
-    return p.render_from("dashboard", page_fields(dashboard, student), seen_by);
+    return renderer.render_from("dashboard", page_fields(dashboard, student), seen_by);
 }
 
 std::string courses_html(
-    const pages& p, std::string_view part, const dashboard_view& dashboard, const reader& seen_by)
+    const pages& renderer, std::string_view part, const dashboard_view& dashboard, const reader& seen_by)
 {
-    return p.render_partial_from(part, page_fields(dashboard), seen_by);
+    return renderer.render_partial_from(part, page_fields(dashboard), seen_by);
 }
 
 } // namespace coursegate::web_gateway

@@ -59,13 +59,13 @@ async::task<http::response> free_lesson_page(gateway& app, http::request& reques
     data["offer"] = full_course_link(videos.front(), request);
     data["here"] = with_tracking_source(request.path, request);
     data["several"] = videos.size() > 1;
-    for (const auto& v : videos) {
+    for (const auto& video : videos) {
         const auto unnamed = videos.size() > 1
-                                 ? tr.text(say("Part {number}"), {{"number", std::to_string(v.part)}})
-                                 : v.lesson_title;
-        const auto title = v.title.empty() ? unnamed : v.title;
-        auto frame = app.urls.player_frame_json(app.urls.player_url(v.boom_media, v.hash), title);
-        frame["autoplay"] = &v == &videos.front();
+                                 ? tr.text(say("Part {number}"), {{"number", std::to_string(video.part)}})
+                                 : video.lesson_title;
+        const auto title = video.title.empty() ? unnamed : video.title;
+        auto frame = app.urls.player_frame_json(app.urls.player_url(video.boom_media, video.hash), title);
+        frame["autoplay"] = &video == &videos.front();
         data["parts"].push_back({{"part_title", title}, {"frame", frame}});
     }
     auto out = app.pages.render("free_lesson", data, seen_by);

@@ -44,8 +44,8 @@ class lesson_page_builder
 {
 public:
     // `student`: the student that a staff member looks at; null: readers see their own lessons.
-    lesson_page_builder(const gateway& app, const reader& r, const viewed_student* student = nullptr)
-        : g_(app), reader_(r), student_(student)
+    lesson_page_builder(const gateway& app, const reader& seen_by, const viewed_student* student = nullptr)
+        : app_(app), reader_(seen_by), student_(student)
     {}
 
     nlohmann::json course_choice_json(std::int64_t lesson_id, const std::vector<found_lesson>& all) const
@@ -53,74 +53,77 @@ public:
         nlohmann::json out;
         out["lesson_title"] = all.front().trail.lesson.name();
         out["courses"] = nlohmann::json::array();
-        for (const auto& p : all) {
-            out["courses"].push_back({{"course_title", p.trail.course.name()},
-                {"path", path_of_lesson(lesson_id, p.trail.course.id)}, {"state", style_of(p.seen)},
-                {"state_label", text(state_label_of(p.seen))}});
+        for (const auto& found : all) {
+            out["courses"].push_back({{"course_title", found.trail.course.name()},
+                {"path", path_of_lesson(lesson_id, found.trail.course.id)}, {"state", style_of(found.seen)},
+                {"state_label", text(state_label_of(found.seen))}});
         }
         return out;
     }
 
-    nlohmann::json api_json(const found_lesson& p) const
+    nlohmann::json api_json(const found_lesson& found) const
     {
-        const auto& l = p.trail.lesson;
-        auto out = access_details_json(p);
+        const auto& lesson = found.trail.lesson;
+        auto out = access_details_json(found);
         out.erase("to_author");
         if (out["link"] == "")
             out["link"] = nullptr;
-        out["course_id"] = p.trail.course.id;
-        out["course_title"] = p.trail.course.name();
-        out["module_title"] = l.module_title;
-        out["lesson_id"] = l.id;
-        out["title"] = l.name();
-        out["path"] = path_of_lesson(l.id, p.trail.course.id);
-        out["state"] = json_of(p.seen);
-        out["state_label"] = text(state_label_of(p.seen));
-        out["rule"] = json_of(p.trail.rule);
-        out["unlock_not_before"] = json_of(p.trail.current_verdict.not_before);
-        out["progress"] = progress_json(p.trail);
-        out["last_read_at"] = json_of(p.trail.enrollment ? p.trail.enrollment->last_read_at : std::nullopt);
+        out["course_id"] = found.trail.course.id;
+        out["course_title"] = found.trail.course.name();
+        out["module_title"] = lesson.module_title;
+        out["lesson_id"] = lesson.id;
+        out["title"] = lesson.name();
+        out["path"] = path_of_lesson(lesson.id, found.trail.course.id);
+        out["state"] = json_of(found.seen);
+        out["state_label"] = text(state_label_of(found.seen));
+        out["rule"] = json_of(found.trail.rule);
+        out["unlock_not_before"] = json_of(found.trail.current_verdict.not_before);
+        out["progress"] = progress_json(found.trail);
+        out["last_read_at"] =
+            json_of(found.trail.enrollment ? found.trail.enrollment->last_read_at : std::nullopt);
         out["parts"] = nlohmann::json::array();
-        for (const auto& part : parts_json(p, std::nullopt))
+        for (const auto& part : parts_json(found, std::nullopt))
             out["parts"].push_back({{"part", part.at("part")}, {"title", part.at("part_title")}});
-        out["before"] = json_of(p.before ? std::optional(p.before->id) : std::nullopt);
-        out["after"] = json_of(p.after ? std::optional(p.after->trail.lesson.id) : std::nullopt);
+        out["before"] = json_of(found.before ? std::optional(found.before->id) : std::nullopt);
+        out["after"] = json_of(found.after ? std::optional(found.after->trail.lesson.id) : std::nullopt);
         return out;
     }
 
-    nlohmann::json page_json(
-        const found_lesson& p, const std::optional<play_link>& waiting, const codes_by_part& codes = {}) const
+    nlohmann::json page_json(const found_lesson& found, const std::optional<play_link>& waiting,
+        const codes_by_part& codes = {}) const
     {
-        const auto& l = p.trail.lesson;
+        const auto& lesson = found.trail.lesson;
         nlohmann::json out;
-        out["lesson_id"] = l.id;
-        out["course_id"] = p.trail.course.id;
-        out["lesson_title"] = l.name();
-        out["course_title"] = p.trail.course.name();
-        out["on_stepik"] = stepik_step_url(l.id, {});
-        out["state"] = style_of(p.seen);
-        out["icon"] = icon_of(p.at);
-        out["state_label"] = text(state_label_of(p.at));
-        out["from"] = path_of_lesson(l.id, p.trail.course.id);
-        out["updating"] = p.seen == display_state::unlocking ? "true" : "false";
-        out["before"] = p.before ? adjacent_lesson_json(*p.before, p.trail.course.id) : nlohmann::json();
-        out["after"] = p.after ? next_lesson_json(*p.after) : nlohmann::json();
-        out["sentence"] = status_message(p).sentence; // for screen readers
-        out["parts"] = parts_json(p, waiting, codes);
+        out["lesson_id"] = lesson.id;
+        out["course_id"] = found.trail.course.id;
+        out["lesson_title"] = lesson.name();
+        out["course_title"] = found.trail.course.name();
+        out["on_stepik"] = stepik_step_url(lesson.id, {});
+        out["state"] = style_of(found.seen);
+        out["icon"] = icon_of(found.current_stage);
+        out["state_label"] = text(state_label_of(found.current_stage));
+        out["from"] = path_of_lesson(lesson.id, found.trail.course.id);
+        out["updating"] = found.seen == display_state::unlocking ? "true" : "false";
+        out["before"] =
+            found.before ? adjacent_lesson_json(*found.before, found.trail.course.id) : nlohmann::json();
+        out["after"] = found.after ? next_lesson_json(*found.after) : nlohmann::json();
+        out["sentence"] = status_message(found).sentence; // for screen readers
+        out["parts"] = parts_json(found, waiting, codes);
         out["has_codes"] =
             std::ranges::any_of(out["parts"], [](const auto& part) { return part.contains("typed_code"); });
-        out["is_unwatched"] = has_unwatched_part(p.trail);
-        out["is_passed"] = p.trail.progress && p.trail.progress->passed;
-        if (p.seen == display_state::open) {
-            out["about_video"] = video_caption(p.trail);
-            if (has_extra_message(p.trail))
-                out["note"] = access_details_json(p);
+        out["is_unwatched"] = has_unwatched_part(found.trail);
+        out["is_passed"] = found.trail.progress && found.trail.progress->passed;
+        if (found.seen == display_state::open) {
+            out["about_video"] = video_caption(found.trail);
+            if (has_extra_message(found.trail))
+                out["note"] = access_details_json(found);
         }
         else {
-            out["why"] = access_details_json(p);
-            if (p.at == stage::steps_missing)
-                add_step_progress(p.trail, out["why"]);
-            if (out["why"]["to_author"] == true && p.trail.course.contact.empty() && p.at != stage::no_code)
+            out["why"] = access_details_json(found);
+            if (found.current_stage == stage::steps_missing)
+                add_step_progress(found.trail, out["why"]);
+            if (out["why"]["to_author"] == true && found.trail.course.contact.empty() &&
+                found.current_stage != stage::no_code)
                 out["why"]["action"] = text(say("Contact the author"));
         }
         if (student_ != nullptr)
@@ -148,12 +151,12 @@ private:
         return 0;
     }
 
-    nlohmann::json adjacent_lesson_json(const lesson& l, std::int64_t course_id) const
+    nlohmann::json adjacent_lesson_json(const lesson& lesson, std::int64_t course_id) const
     {
         nlohmann::json out;
-        out["path"] =
-            student_ != nullptr ? lesson_path(*student_, course_id, l.id) : path_of_lesson(l.id, course_id);
-        out["neighbour_title"] = l.name();
+        out["path"] = student_ != nullptr ? lesson_path(*student_, course_id, lesson.id)
+                                          : path_of_lesson(lesson.id, course_id);
+        out["neighbour_title"] = lesson.name();
         return out;
     }
 
@@ -168,50 +171,54 @@ private:
                 {"passed", trail.progress->steps_passed}, {"total", trail.progress->steps_total}};
     }
 
-    nlohmann::json next_lesson_json(const following_lesson& l) const
+    nlohmann::json next_lesson_json(const following_lesson& next) const
     {
-        auto out = adjacent_lesson_json(l.trail.lesson, l.trail.course.id);
-        out["state"] = style_of(l.seen);
-        out["icon"] = icon_of(l.at);
-        out["state_label"] = text(state_label_of(l.at));
-        const bool is_to_solve = l.at == stage::steps_missing;
-        out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), l.trail) : std::string();
-        if (is_to_solve && l.trail.progress)
+        auto out = adjacent_lesson_json(next.trail.lesson, next.trail.course.id);
+        out["state"] = style_of(next.seen);
+        out["icon"] = icon_of(next.current_stage);
+        out["state_label"] = text(state_label_of(next.current_stage));
+        const bool is_to_solve = next.current_stage == stage::steps_missing;
+        out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), next.trail) : std::string();
+        if (is_to_solve && next.trail.progress)
             out["solved"] = {
-                {"passed", l.trail.progress->steps_passed}, {"total", l.trail.progress->steps_total}};
-        const auto video = courses::make_video_view(l.trail, l.seen == display_state::open);
+                {"passed", next.trail.progress->steps_passed}, {"total", next.trail.progress->steps_total}};
+        const auto video = courses::make_video_view(next.trail, next.seen == display_state::open);
         out["poster"] = video.poster;
-        if (l.seen == display_state::open && !l.trail.media.empty() && student_ == nullptr)
-            out["to_play"] = {{"next_id", l.trail.lesson.id}, {"next_part", video.part}};
+        if (next.seen == display_state::open && !next.trail.media.empty() && student_ == nullptr)
+            out["to_play"] = {{"next_id", next.trail.lesson.id}, {"next_part", video.part}};
         if (is_to_solve)
-            out["to_solve"] = explain_access(make_localizer(), l.trail, l.at).link.value_or("");
+            out["to_solve"] =
+                explain_access(make_localizer(), next.trail, next.current_stage).link.value_or("");
         return out;
     }
 
-    nlohmann::json parts_json(
-        const found_lesson& p, const std::optional<play_link>& waiting, const codes_by_part& codes = {}) const
+    nlohmann::json parts_json(const found_lesson& found, const std::optional<play_link>& waiting,
+        const codes_by_part& codes = {}) const
     {
         auto out = nlohmann::json::array();
-        const int part_to_resume = courses::make_video_view(p.trail, true).part;
+        const int part_to_resume = courses::make_video_view(found.trail, true).part;
         std::string last; // consecutive parts with the same code show it once
-        for (const auto& m : p.trail.media) {
-            if (watchable_part(p.trail, m.part) == nullptr || courses::is_unavailable(p.trail, m))
+        for (const auto& video : found.trail.media) {
+            if (watchable_part(found.trail, video.part) == nullptr ||
+                courses::is_unavailable(found.trail, video))
                 continue;
             nlohmann::json one;
-            one["part"] = m.part;
-            one["several"] = p.trail.media.size() > 1;
-            one["part_title"] = title_of_part(make_localizer(), p.trail, m);
-            one["poster"] = m.poster;
-            if (const auto position = resume_position(p.trail, m.part); position > 0) {
+            one["part"] = video.part;
+            one["several"] = found.trail.media.size() > 1;
+            one["part_title"] = title_of_part(make_localizer(), found.trail, video);
+            one["poster"] = video.poster;
+            if (const auto position = resume_position(found.trail, video.part); position > 0) {
                 one["position"] = courses::format_video_time(position);
                 one["elapsed"] = position;
-                if (m.seconds > 0)
-                    one["seconds"] = *m.seconds;
+                if (video.seconds > 0)
+                    one["seconds"] = *video.seconds;
             }
-            one["is_next"] = m.part == part_to_resume;
-            one["has_link"] = waiting && waiting->part == m.part;
-            one["frame"] = earned_frame_json(g_, one["part_title"], one["has_link"] ? &*waiting : nullptr);
-            if (const auto code = codes.find(m.part); code != codes.end() && code->second.expose() != last) {
+            one["is_next"] = video.part == part_to_resume;
+            one["has_link"] = waiting && waiting->part == video.part;
+            one["frame"] = earned_frame_json(app_, one["part_title"], one["has_link"] ? &*waiting : nullptr);
+            if (const auto code = codes.find(video.part);
+                code != codes.end() && code->second.expose() != last)
+            {
                 last = code->second.expose();
                 one["typed_code"] = input::format_access_code(last);
             }
@@ -223,29 +230,29 @@ private:
         return out;
     }
 
-    texts::localizer make_localizer() const { return texts::localizer(g_.pages.translations(), reader_); }
+    texts::localizer make_localizer() const { return texts::localizer(app_.pages.translations(), reader_); }
 
-    access_explanation status_message(const found_lesson& p) const
+    access_explanation status_message(const found_lesson& found) const
     {
         const auto tr = make_localizer();
         return explain_access(
-            tr, p.trail, p.at, [&](base::time_point day) { return tr.format_day(day); },
-            g_.urls.link_stepik_url());
+            tr, found.trail, found.current_stage, [&](base::time_point day) { return tr.format_day(day); },
+            app_.urls.link_stepik_url());
     }
 
     // The access explanation for the student, and the facts behind it.
-    nlohmann::json access_details_json(const found_lesson& p) const
+    nlohmann::json access_details_json(const found_lesson& found) const
     {
-        const auto staff_page = status_message(p);
+        const auto staff_page = status_message(found);
         nlohmann::json out;
         out["sentence"] = staff_page.sentence;
-        out["action"] = p.follows ? std::string() : staff_page.action;
+        out["action"] = found.follows ? std::string() : staff_page.action;
         out["link"] = staff_page.link.value_or("");
         // Hide the link from staff: that page links the Stepik account of anyone who opens it.
         if (staff_page.link == courses::connect_stepik_path)
-            out["link"] = student_ != nullptr
-                              ? ""
-                              : with_return_to_lesson(*staff_page.link, p.trail.course.id, p.trail.lesson.id);
+            out["link"] = student_ != nullptr ? ""
+                                              : with_return_to_lesson(*staff_page.link, found.trail.course.id,
+                                                    found.trail.lesson.id);
         out["to_author"] = staff_page.to_author;
         auto& facts = out["facts"] = nlohmann::json::array();
         const auto fact = [&](std::string_view what, std::string is) {
@@ -254,36 +261,39 @@ private:
             one["value"] = std::move(is);
             facts.push_back(std::move(one));
         };
-        if (p.trail.lesson.gradable_steps > 0 && p.trail.student.stepik_user_id)
+        if (found.trail.lesson.gradable_steps > 0 && found.trail.student.stepik_user_id)
             fact(say("Tasks solved on Stepik"),
                 text(say("{passed} of {total}"),
-                    {{"passed", std::to_string(p.trail.progress ? p.trail.progress->steps_passed : 0)},
-                        {"total", std::to_string(p.trail.progress ? p.trail.progress->steps_total
-                                                                  : p.trail.lesson.gradable_steps)}}));
+                    {{"passed",
+                         std::to_string(found.trail.progress ? found.trail.progress->steps_passed : 0)},
+                        {"total",
+                            std::to_string(found.trail.progress ? found.trail.progress->steps_total
+                                                                : found.trail.lesson.gradable_steps)}}));
         // Fresher progress would change nothing for a lesson that waits for a date or is closed.
-        const bool ignores_progress = p.at == stage::scheduled || p.at == stage::waits_for_days ||
-                                      p.at == stage::revoked || p.at == stage::course_closed ||
-                                      p.at == stage::access_ended;
-        if (!ignores_progress && p.trail.enrollment && p.trail.enrollment->last_read_at)
+        const bool ignores_progress =
+            found.current_stage == stage::scheduled || found.current_stage == stage::waits_for_days ||
+            found.current_stage == stage::revoked || found.current_stage == stage::course_closed ||
+            found.current_stage == stage::access_ended;
+        if (!ignores_progress && found.trail.enrollment && found.trail.enrollment->last_read_at)
             fact(say("Progress synced from Stepik"),
-                g_.pages.time_ago(*p.trail.enrollment->last_read_at, p.trail.now, reader_));
+                app_.pages.time_ago(*found.trail.enrollment->last_read_at, found.trail.now, reader_));
         std::optional<base::time_point> asked;
-        for (const auto& grant : p.trail.grants)
+        for (const auto& grant : found.trail.grants)
             if (grant.requested_at && (!asked || *grant.requested_at > *asked))
                 asked = grant.requested_at;
         // A lesson that was once open and is now closed also has a request time, which says nothing about
         // today.
-        if (asked && (p.seen != display_state::locked || p.at == stage::needs_author))
-            fact(say("Video access requested"), g_.pages.time_ago(*asked, p.trail.now, reader_));
+        if (asked && (found.seen != display_state::locked || found.current_stage == stage::needs_author))
+            fact(say("Video access requested"), app_.pages.time_ago(*asked, found.trail.now, reader_));
         return out;
     }
 
     std::string text(std::string_view msgid, const values& args = {}) const
     {
-        return g_.pages.text(reader_.language, msgid, args);
+        return app_.pages.text(reader_.language, msgid, args);
     }
 
-    const gateway& g_;
+    const gateway& app_;
     const reader& reader_;
     const viewed_student* student_;
 };
@@ -301,25 +311,29 @@ struct requested_lesson
 };
 
 // A locked lesson hides its description, which may link to paid materials.
-std::string visible_description(db::transaction& tx, const found_lesson& l)
+std::string visible_description(db::transaction& tx, const found_lesson& found)
 {
-    return l.seen == display_state::open ? load_lesson_description(tx, l.trail.course.id, l.trail.lesson.id)
-                                         : "";
+    return found.seen == display_state::open
+               ? load_lesson_description(tx, found.trail.course.id, found.trail.lesson.id)
+               : "";
 }
 
 // What a locked lesson says about the student's last check, while that is pending or has failed; else empty.
 std::string refresh_status_text(
     const texts::localizer& tr, const student_snapshot& view, const found_lesson& found)
 {
-    for (const auto& c : view.courses) {
-        if (c.course.id != found.trail.course.id || !c.last_check || found.seen != display_state::locked)
+    for (const auto& enrolled_course : view.courses) {
+        if (enrolled_course.course.id != found.trail.course.id || !enrolled_course.last_check ||
+            found.seen != display_state::locked)
             continue;
-        const auto& check = c.last_check->state;
+        const auto& check = enrolled_course.last_check->state;
         if (!check.finished_at)
             return tr.text(say("Checking your progress on Stepik…"));
-        const bool was_read_since = c.enrollment && c.enrollment->last_read_at > check.finished_at;
+        const bool was_read_since =
+            enrolled_course.enrollment && enrolled_course.enrollment->last_read_at > check.finished_at;
         if (check.outcome == "failed" &&
-            (found.at == stage::steps_missing || is_blocked_by_tasks(found.at)) && !was_read_since)
+            (found.current_stage == stage::steps_missing || is_blocked_by_tasks(found.current_stage)) &&
+            !was_read_since)
             return tr.text(say("Stepik did not respond. Try again in a minute."));
     }
     return {};
@@ -328,8 +342,8 @@ std::string refresh_status_text(
 // Whether a call for the lesson may be queued behind other calls. Its videos are requested one after another.
 bool may_be_queued(const found_lesson& found)
 {
-    return found.at == stage::being_decided || found.at == stage::pending ||
-           (found.at == stage::requested && found.trail.media.size() > 1);
+    return found.current_stage == stage::being_decided || found.current_stage == stage::pending ||
+           (found.current_stage == stage::requested && found.trail.media.size() > 1);
 }
 
 // Unlocked videos play in order. If the following lesson has nothing to play, the next action further on replaces it.
@@ -345,7 +359,7 @@ found_lesson with_up_next(const student_snapshot& view, found_lesson here)
     });
     if (next.lesson_id != here.after->trail.lesson.id)
         if (const auto found = find_lesson(view, own, next.lesson_id))
-            here.after = {found->trail, found->at, found->seen};
+            here.after = {found->trail, found->current_stage, found->seen};
     return here;
 }
 

@@ -45,15 +45,15 @@ std::optional<found_lesson> linked_lesson(
 
 bool is_over(const found_lesson& lesson)
 {
-    return lesson.trail.course.archived_at || lesson.at == stage::access_ended ||
-           lesson.at == stage::course_closed;
+    return lesson.trail.course.archived_at || lesson.current_stage == stage::access_ended ||
+           lesson.current_stage == stage::course_closed;
 }
 
 // A student who repeats the course works in their newest cohort, unless they have passed the lesson in the old one.
 bool is_newer_cohort(const lesson_copy& copy, const found_lesson& there, const found_lesson& own)
 {
-    return copy.is_newer && !is_over(there) && there.at != stage::not_enrolled &&
-           there.at != stage::not_in_course && own.seen == display_state::locked &&
+    return copy.is_newer && !is_over(there) && there.current_stage != stage::not_enrolled &&
+           there.current_stage != stage::not_in_course && own.seen == display_state::locked &&
            !(own.trail.progress && own.trail.progress->passed);
 }
 

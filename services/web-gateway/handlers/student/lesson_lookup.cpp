@@ -29,7 +29,7 @@ std::int64_t parse_id_or_not_found(std::string_view text)
 } // namespace
 
 std::optional<found_lesson> find_lesson(
-    const student_snapshot& snapshot, const student_course& c, std::int64_t lesson_id)
+    const student_snapshot& snapshot, const student_course& enrolled_course, std::int64_t lesson_id)
 {
     std::optional<found_lesson> out;
     std::optional<lesson> last;
@@ -39,14 +39,14 @@ std::optional<found_lesson> find_lesson(
         if (!out && lesson.trail.lesson.id == lesson_id) {
             out.emplace();
             out->trail = lesson.trail;
-            out->at = lesson.at;
+            out->current_stage = lesson.at;
             out->seen = lesson.seen;
             out->follows = lesson.follows;
             out->before = last;
         }
         last = lesson.trail.lesson;
     };
-    for_each_lesson(snapshot, c, evaluate, lesson_id);
+    for_each_lesson(snapshot, enrolled_course, evaluate, lesson_id);
     return out;
 }
 
@@ -70,7 +70,9 @@ std::vector<found_lesson> require_lesson_matches(
     if (out.empty())
         throw lesson_not_found_error();
     // A lesson that was removed from one course may be in another course now.
-    const auto is_gone = [](const found_lesson& l) { return l.at == stage::not_in_course; };
+    const auto is_gone = [](const found_lesson& found) {
+        return found.current_stage == stage::not_in_course;
+    };
     if (!std::all_of(out.begin(), out.end(), is_gone))
         std::erase_if(out, is_gone);
     return out;

@@ -17,14 +17,14 @@ namespace coursegate::web_gateway {
 struct following_lesson
 {
     access_trail trail;
-    stage at = stage::being_decided;
+    stage current_stage = stage::being_decided;
     display_state seen = display_state::locked;
 };
 
 struct found_lesson
 {
     access_trail trail;
-    stage at = stage::being_decided;
+    stage current_stage = stage::being_decided;
     display_state seen = display_state::locked;
     bool follows = false; // as courses::visible_lesson has it
     std::optional<lesson> before{};
@@ -32,7 +32,7 @@ struct found_lesson
 };
 
 std::optional<found_lesson> find_lesson(
-    const student_snapshot& snapshot, const student_course& c, std::int64_t lesson_id);
+    const student_snapshot& snapshot, const student_course& enrolled_course, std::int64_t lesson_id);
 std::optional<found_lesson> find_lesson(
     const student_snapshot& snapshot, std::int64_t course_id, std::int64_t lesson_id);
 

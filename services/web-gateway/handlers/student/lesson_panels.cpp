@@ -32,19 +32,19 @@ std::string_view submission_state_label(task_state state)
 } // namespace
 
 nlohmann::json lesson_list_item(
-    const texts::localizer& tr, const lesson_view& l, bool is_here, const viewed_student* student)
+    const texts::localizer& tr, const lesson_view& lesson, bool is_here, const viewed_student* student)
 {
-    const bool is_open = l.state == display_state::open;
-    const bool is_watched = is_open && l.video.is_watched;
-    return {{"id", l.lesson_id}, {"title", l.title},
-        {"path", student != nullptr ? lesson_path(*student, l.course_id, l.lesson_id)
-                                    : path_of_lesson(l.lesson_id, l.course_id)},
-        {"state", style_of(l.state)}, {"icon", is_watched ? std::string_view("eye") : l.icon},
-        {"state_label", is_watched ? tr.text(say("watched")) : l.state_label}, {"is_open", is_open},
-        {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
-        {"task_count", l.task_count}, {"unlock_day", l.unlock_day},
-        {"length",
-            is_open && l.video.seconds > 0 ? courses::format_video_time(l.video.seconds) : std::string()}};
+    const bool is_open = lesson.state == display_state::open;
+    const bool is_watched = is_open && lesson.video.is_watched;
+    return {{"id", lesson.lesson_id}, {"title", lesson.title},
+        {"path", student != nullptr ? lesson_path(*student, lesson.course_id, lesson.lesson_id)
+                                    : path_of_lesson(lesson.lesson_id, lesson.course_id)},
+        {"state", style_of(lesson.state)}, {"icon", is_watched ? std::string_view("eye") : lesson.icon},
+        {"state_label", is_watched ? tr.text(say("watched")) : lesson.state_label}, {"is_open", is_open},
+        {"is_watched", is_watched}, {"is_done", lesson.is_done}, {"is_here", is_here},
+        {"task_count", lesson.task_count}, {"unlock_day", lesson.unlock_day},
+        {"length", is_open && lesson.video.seconds > 0 ? courses::format_video_time(lesson.video.seconds)
+                                                       : std::string()}};
 }
 
 nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& snapshot,
@@ -58,36 +58,42 @@ nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapsh
                                ? "/finished/" + std::to_string(view.course_id)
                                : std::string();
     out["modules"] = nlohmann::json::array();
-    for (const auto& m : view.modules) {
-        nlohmann::json one{{"module_id", m.module_id}, {"title", m.title}, {"count", m.progress.count},
-            {"is_counted", m.progress.passable > 0}, {"unfolded", m.module_id == here.lesson.module_id}};
-        for (const auto& l : m.lessons) {
-            one["lessons"].push_back(lesson_list_item(tr, l, l.lesson_id == here.lesson.id, student));
-            if (l.lesson_id == here.lesson.id && l.number > 0)
-                out["lesson_number"] = l.number;
+    for (const auto& section : view.modules) {
+        nlohmann::json one{{"module_id", section.module_id}, {"title", section.title},
+            {"count", section.progress.count}, {"is_counted", section.progress.passable > 0},
+            {"unfolded", section.module_id == here.lesson.module_id}};
+        for (const auto& lesson : section.lessons) {
+            one["lessons"].push_back(
+                lesson_list_item(tr, lesson, lesson.lesson_id == here.lesson.id, student));
+            if (lesson.lesson_id == here.lesson.id && lesson.number > 0)
+                out["lesson_number"] = lesson.number;
         }
         out["modules"].push_back(std::move(one));
     }
     return out;
 }
 
-nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& h, std::int64_t lesson_id)
+nlohmann::json homework_json(
+    const texts::localizer& tr, const lesson_homework& homework, std::int64_t lesson_id)
 {
-    if (h.packages.empty() && h.tasks.empty())
+    if (homework.packages.empty() && homework.tasks.empty())
         return nullptr;
     nlohmann::json out{{"tasks", nlohmann::json::array()}, {"packages", nlohmann::json::array()}};
-    for (const auto& p : h.packages)
-        out["packages"].push_back({{"path", p.path + "&lesson=" + std::to_string(lesson_id)},
-            {"is_used_today", p.is_used_today}, {"named", h.packages.size() > 1 ? p.title : std::string()}});
-    for (const auto& t : h.tasks) {
-        const bool is_of_package = std::ranges::any_of(h.packages, [&](const lesson_homework::package& p) {
-            return !p.is_used_today && t.reply_path.starts_with(p.path);
-        });
-        out["tasks"].push_back({{"number", t.number}, {"sent", input::shorten(t.sent, 120)}, {"path", t.path},
-            {"look", t.state == task_state::done ? "open" : "moving"},
-            {"state_label", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.updated_at)},
-            {"answer_html", site::markdown_to_html(t.answer, 3)},
-            {"reply_path", t.state == task_state::done && is_of_package ? t.reply_path : std::string()}});
+    for (const auto& package : homework.packages)
+        out["packages"].push_back({{"path", package.path + "&lesson=" + std::to_string(lesson_id)},
+            {"is_used_today", package.is_used_today},
+            {"named", homework.packages.size() > 1 ? package.title : std::string()}});
+    for (const auto& task : homework.tasks) {
+        const bool is_of_package =
+            std::ranges::any_of(homework.packages, [&](const lesson_homework::package& p) {
+                return !p.is_used_today && task.reply_path.starts_with(p.path);
+            });
+        out["tasks"].push_back({{"number", task.number}, {"sent", input::shorten(task.sent, 120)},
+            {"path", task.path}, {"look", task.state == task_state::done ? "open" : "moving"},
+            {"state_label", tr.text(submission_state_label(task.state))},
+            {"when", tr.time_ago(task.updated_at)}, {"answer_html", site::markdown_to_html(task.answer, 3)},
+            {"reply_path",
+                task.state == task_state::done && is_of_package ? task.reply_path : std::string()}});
     }
     return out;
 }

@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 struct viewed_student;
 
 // The data of lesson_row.part.html.
-nlohmann::json lesson_list_item(const texts::localizer& tr, const courses::lesson_view& l,
+nlohmann::json lesson_list_item(const texts::localizer& tr, const courses::lesson_view& lesson,
     bool is_here = false, const viewed_student* student = nullptr);
 
 // The data of lesson_list_json.part.html: {modules, finished_path}. `here` is a lesson of one of the courses of `snapshot`.
@@ -24,6 +24,7 @@ nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapsh
     const access_trail& here, const viewed_student* student = nullptr);
 
 // The data of homework.part.html; null if the student has sent nothing and can send nothing.
-nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& h, std::int64_t lesson_id);
+nlohmann::json homework_json(
+    const texts::localizer& tr, const lesson_homework& homework, std::int64_t lesson_id);
 
 } // namespace coursegate::web_gateway

@@ -17,15 +17,16 @@ async::task<http::response> lesson_search_page(gateway& app, http::request& requ
     const auto dashboard = co_await load_dashboard(app, who.user_id, seen_by);
     const texts::localizer tr(app.pages.translations(), seen_by);
     nlohmann::json data{{"search_query", query}};
-    for (const auto& c : dashboard.courses)
-        for (const auto& m : c.modules) {
+    for (const auto& course : dashboard.courses)
+        for (const auto& section : course.modules) {
             auto found = nlohmann::json::array();
-            for (const auto& l : m.lessons)
+            for (const auto& l : section.lessons)
                 if (input::matches_search(l.title, query))
                     found.push_back(lesson_list_item(tr, l));
             if (!found.empty())
                 data["modules"].push_back({{"lessons", found},
-                    {"heading", dashboard.courses.size() > 1 ? c.title + " · " + m.title : m.title}});
+                    {"heading", dashboard.courses.size() > 1 ? course.title + " · " + section.title
+                                                             : section.title}});
         }
     if (request.path.starts_with("/app/"))
         co_return http::response::html(200, app.pages.render_content("found_lessons", data, seen_by).body);

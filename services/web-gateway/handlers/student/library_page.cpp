@@ -26,11 +26,12 @@ nlohmann::json library_data(
         {"catalog_path", slices::find_page_by_role(slices::page_role::shop).path}};
     out["is_checking"] = dashboard.courses.empty() && dashboard.in_progress;
     out["has_courses"] = !dashboard.courses.empty();
-    for (const auto& c : dashboard.courses)
-        out["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}, {"cover", c.cover},
-            {"progress", c.progress.label}, {"passed", c.progress.passed}, {"total", c.progress.passable},
-            {"is_counted", c.progress.passable > 0}, {"count", c.progress.count}, {"end", c.end},
-            {"lapse", c.lapse ? c.lapse->sentence : ""}});
+    for (const auto& course : dashboard.courses)
+        out["courses"].push_back({{"course_id", course.course_id}, {"course_title", course.title},
+            {"cover", course.cover}, {"progress", course.progress.label}, {"passed", course.progress.passed},
+            {"total", course.progress.passable}, {"is_counted", course.progress.passable > 0},
+            {"count", course.progress.count}, {"end", course.end},
+            {"lapse", course.lapse ? course.lapse->sentence : ""}});
     for (const auto& section : library_sections(tr, std::move(items))) {
         const bool has_own_place = section.id == "more" || section.id == "deadlines";
         out[std::string(has_own_place ? section.id : "shelves")].push_back(library_section_data(section));

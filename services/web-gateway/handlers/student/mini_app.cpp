@@ -72,20 +72,21 @@ std::vector<action_link> sign_in_links(const gateway& app)
     return out;
 }
 
-http::response render_app_message(const gateway& app, int status, const app_message& n, const reader& seen_by)
+http::response render_app_message(
+    const gateway& app, int status, const app_message& message, const reader& seen_by)
 {
     const auto text = [&](std::string_view msgid) {
         return app.pages.text(
             seen_by.language, msgid, {{"method", std::string(title_of(identity_provider::telegram))}});
     };
     nlohmann::json data;
-    data["heading"] = text(n.heading);
-    data["sentence"] = text(n.sentence);
+    data["heading"] = text(message.heading);
+    data["sentence"] = text(message.sentence);
     data["next_actions"] = nlohmann::json::array();
-    for (const auto& w : n.links) {
+    for (const auto& link : message.links) {
         nlohmann::json one;
-        one["address"] = w.url;
-        one["name"] = text(w.title);
+        one["address"] = link.url;
+        one["name"] = text(link.title);
         one["is_first"] = data["next_actions"].empty();
         data["next_actions"].push_back(std::move(one));
     }
@@ -154,11 +155,11 @@ launch_input parse_launch_input(const http::request& request)
     if (!is_form_type(request.headers.get("Content-Type").value_or("")))
         throw invalid({}, "Invalid form data.");
     constexpr form::limits twice{2 * form::anonymous_limits.bytes, 2}; // initData is escaped twice
-    auto f = form::parse(request.body, twice);
+    auto submitted = form::parse(request.body, twice);
     launch_input out;
-    out.init_data = f.text("init_data");
-    out.time_zone = f.text_or("time_zone", "");
-    f.reject_unread_fields();
+    out.init_data = submitted.text("init_data");
+    out.time_zone = submitted.text_or("time_zone", "");
+    submitted.reject_unread_fields();
     const bool is_known = out.time_zone != "UTC" && is_time_zone(out.time_zone);
     out.time_zone = is_known ? canonical_zone_name(out.time_zone) : std::string();
     return out;
@@ -181,7 +182,7 @@ base::uuid sign_up_by_launch(
 }
 
 app_session_result begin_app_sign_in(db::transaction& tx, const gateway& app, const http::request& request,
-    const telegram_user& user, const init_data& launch, new_session s)
+    const telegram_user& user, const init_data& launch, new_session session)
 {
     app_session_result out;
     const auto proof_hash = base::sha256(launch.hash);
@@ -192,11 +193,11 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& app, co
         return out;
     visitor who;
     who.user_id = known ? *known : sign_up_by_launch(tx, app, request, user);
-    s.user_id = who.user_id;
-    out.outcome = start_app_session(tx, who.as_actor(request), s, proof_hash);
+    session.user_id = who.user_id;
+    out.outcome = start_app_session(tx, who.as_actor(request), session, proof_hash);
     if (out.outcome == app_session_outcome::ended)
         return out;
-    if (const auto found = find_session(tx, s.token_hash))
+    if (const auto found = find_session(tx, session.token_hash))
         out.language = found->locale;
     out.is_blank = is_provisional_account(tx, who.user_id);
     return out;
@@ -275,17 +276,17 @@ form parse_app_form(const http::request& request)
 
 http::response app_error_response(const gateway& app, int status, const reader& seen_by)
 {
-    app_message n{say("Request not allowed"), sign_in_expired_text, sign_in_links(app)};
+    app_message message{say("Request not allowed"), sign_in_expired_text, sign_in_links(app)};
     const std::vector<action_link> back{{say("Go to my courses"), "/dashboard"}};
     if (status == 404)
-        n = {say("Page not found"),
+        message = {say("Page not found"),
             say("The URL may be incorrect, or the page may have been removed. If you followed a link in "
                 "your course, let the author know."),
             back};
     if (status == 503)
-        n = {say("Page temporarily unavailable"),
+        message = {say("Page temporarily unavailable"),
             say("We are working on it. Please try again in a few seconds."), back};
-    return render_app_message(app, status, n, seen_by);
+    return render_app_message(app, status, message, seen_by);
 }
 
 // The shell is sent before the sign-in, so app.js picks the labels in the account's language.

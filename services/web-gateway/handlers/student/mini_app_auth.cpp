@@ -34,7 +34,8 @@ async::task<http::response> touch_session_and_run(
     co_return co_await handler(site, request, session.who);
 }
 
-async::task<http::response> handle_app_request(gateway& app, http::request& request, const page_handler& u)
+async::task<http::response> handle_app_request(
+    gateway& app, http::request& request, const page_handler& handler)
 {
     auto seen_by = reader_of(request);
     if (!app.urls.has_mini_app)
@@ -45,9 +46,9 @@ async::task<http::response> handle_app_request(gateway& app, http::request& requ
             co_return http::response::text(401, "");
         seen_by = reader_of(came->who);
         add_caller_to_log(request, audit_user_name(came->who.user_id));
-        const user_limits::work part = [&] { return touch_session_and_run(app, request, u, *came); };
+        const user_limits::work part = [&] { return touch_session_and_run(app, request, handler, *came); };
         co_return co_await app.user_limits.run_for_user(
-            u.limit_key(base::to_string(came->who.user_id)), request, part);
+            handler.limit_key(base::to_string(came->who.user_id)), request, part);
     }
     catch (const request_error& error) {
         co_return app_error_response(app, error.kind() == error_kind::not_found ? 404 : 403, seen_by);
@@ -64,14 +65,14 @@ async::task<http::response> handle_app_request(gateway& app, http::request& requ
 }
 
 async::task<std::optional<body_sender>> find_app_sender(
-    gateway& app, http::request& request, const page_handler& u)
+    gateway& app, http::request& request, const page_handler& handler)
 {
     const auto session = co_await authenticate_session(app, app_bearer_token(request), token_source::header);
     if (!session)
         co_return std::nullopt;
     body_sender out;
     try {
-        out = co_await check_upload(app, request, session->who, u);
+        out = co_await check_upload(app, request, session->who, handler);
     }
     catch (const request_error&) {
         out.refusal = app_error_response(app, 403, reader_of(session->who));
@@ -81,14 +82,15 @@ async::task<std::optional<body_sender>> find_app_sender(
 
 } // namespace
 
-guarded_handler with_mini_app_auth(gateway& app, page_handler u)
+guarded_handler with_mini_app_auth(gateway& app, page_handler handler)
 {
-    const auto serve = [&app, u](http::request& request) -> async::task<http::response> {
-        auto out = co_await handle_app_request(app, request, u);
+    const auto serve = [&app, handler](http::request& request) -> async::task<http::response> {
+        auto out = co_await handle_app_request(app, request, handler);
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
-    return {serve, [&app, u](http::request& request) { return find_app_sender(app, request, u); }};
+    return {
+        serve, [&app, handler](http::request& request) { return find_app_sender(app, request, handler); }};
 }
 
 async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& app, std::string link_hash)

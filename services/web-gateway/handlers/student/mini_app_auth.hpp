@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 // Bearer), not in a cookie. Other sites can't send that header, so its forms need no csrf field. Sessions of the site
 // and of the Mini App are not interchangeable. Returns 404 if there is no Mini App and 401 without a session. Other
 // errors come as a fragment (app_message) for the app to show.
-guarded_handler with_mini_app_auth(gateway& app, page_handler u);
+guarded_handler with_mini_app_auth(gateway& app, page_handler handler);
 
 // The Mini App's visitor who asked for a video, found by the hash of the link's secret id, because a frame
 // sends no header. Throws base::dependency_down.

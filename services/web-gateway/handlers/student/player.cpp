@@ -121,13 +121,13 @@ async::task<requested_playback> request_playback(gateway& app, http::request& re
 {
     play_link link;
     link.lesson_id = lesson_id_of(request);
-    auto f = submitted_form(request);
-    link.course_id = f.id("course");
-    link.part = static_cast<int>(validate_number(f.text("part"), "part", 1, INT32_MAX));
-    link.opens_window = validate_number(f.text_or("window", "0"), "window", 0, 1) == 1;
-    const auto chosen_secret = f.text_if_sent("link");
-    f.text_if_sent("token"); // see mini_app_auth.cpp
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    link.course_id = submitted.id("course");
+    link.part = static_cast<int>(validate_number(submitted.text("part"), "part", 1, INT32_MAX));
+    link.opens_window = validate_number(submitted.text_or("window", "0"), "window", 0, 1) == 1;
+    const auto chosen_secret = submitted.text_if_sent("link");
+    submitted.text_if_sent("token"); // see mini_app_auth.cpp
+    submitted.reject_unread_fields();
     if (chosen_secret && (chosen_secret->size() != play_secret_length || link.opens_window ||
                              request.headers.get("Sec-Fetch-Dest").value_or("iframe") != "iframe"))
         throw request_error(

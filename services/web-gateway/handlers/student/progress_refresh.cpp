@@ -18,21 +18,22 @@ namespace coursegate::web_gateway {
 std::optional<refresh_request> refresh_progress(
     db::transaction& tx, const actor& by, const visitor& who, std::optional<std::int64_t> course_id)
 {
-    const auto v = read_student_snapshot(tx, who.user_id);
-    const auto mine =
-        std::ranges::find_if(v.courses, [&](const student_course& c) { return c.course.id == course_id; });
-    if (course_id && mine == v.courses.end())
+    const auto snapshot = read_student_snapshot(tx, who.user_id);
+    const auto mine = std::ranges::find_if(snapshot.courses,
+        [&](const student_course& enrolled_course) { return enrolled_course.course.id == course_id; });
+    if (course_id && mine == snapshot.courses.end())
         throw request_error(error_kind::not_found, slug::course_not_found,
             "You do not have access to this course.", "course");
-    if (!v.student.stepik_user_id)
+    if (!snapshot.student.stepik_user_id)
         throw request_error(error_kind::conflict, slug::no_stepik_account,
             "No Stepik account is linked, so there is nothing to sync.");
     refresh_request out;
     if (course_id)
-        out.request_id = v.estimates.contains(*course_id) ? mine->last_check->request_id
-                                                          : request_student_sync(tx, by, *course_id,
-                                                                *v.student.stepik_user_id, who.user_id);
-    out.enrollment_checks = look_for_new_courses(tx, by, v);
+        out.request_id =
+            snapshot.estimates.contains(*course_id)
+                ? mine->last_check->request_id
+                : request_student_sync(tx, by, *course_id, *snapshot.student.stepik_user_id, who.user_id);
+    out.enrollment_checks = look_for_new_courses(tx, by, snapshot);
     if (!course_id) {
         if (out.enrollment_checks.empty())
             return std::nullopt;

@@ -79,9 +79,9 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
         return stall_advice{explanation.sentence, explanation.to_author || is_broken ? "contact" : "retry"};
     };
     // The lesson's stage may be that of another part.
-    if (found.lesson->at != stage::open &&
+    if (found.lesson->current_stage != stage::open &&
         (video == nullptr || courses::is_unavailable(found.lesson->trail, *video)))
-        return explain(found.lesson->trail, found.lesson->at);
+        return explain(found.lesson->trail, found.lesson->current_stage);
     if (found.is_at_device_limit)
         return stall_advice{
             tr.text(say(

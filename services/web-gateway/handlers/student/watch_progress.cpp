@@ -17,15 +17,15 @@ constexpr std::int64_t max_video_seconds = 24 * 3600;
 
 player_heartbeat parse_heartbeat(const http::request& request)
 {
-    auto f = form::parse(request.body);
+    auto submitted = form::parse(request.body);
     const auto seconds = [&](const char* field) {
-        return static_cast<int>(validate_number(f.text(field), field, 0, max_video_seconds));
+        return static_cast<int>(validate_number(submitted.text(field), field, 0, max_video_seconds));
     };
     player_heartbeat out;
     out.played = seconds("played");
     out.position = seconds("position");
     out.length = seconds("length");
-    f.reject_unread_fields();
+    submitted.reject_unread_fields();
     return out;
 }
 

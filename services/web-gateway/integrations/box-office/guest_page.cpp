@@ -40,11 +40,12 @@ async::task<http::response> add_event_guest_form(gateway& app, http::request& re
 {
     const auto show_id = path_uuid(request, "id");
     auto error = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
-        auto f = submitted_form(request);
-        const event_guest guest{show_id, validate_uuid(f.text("ticket_type_id"), "ticket_type_id"),
-            validate_uuid(f.text("once"), "once"), validate_line(f.text("name"), "name", 100, 1),
-            validate_email(f.text("email"), "email")};
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        const event_guest guest{show_id, validate_uuid(submitted.text("ticket_type_id"), "ticket_type_id"),
+            validate_uuid(submitted.text("once"), "once"),
+            validate_line(submitted.text("name"), "name", 100, 1),
+            validate_email(submitted.text("email"), "email")};
+        submitted.reject_unread_fields();
         add_event_guest(tx, app.keys, who, who.as_actor(request), guest);
     }));
     if (!error.empty())

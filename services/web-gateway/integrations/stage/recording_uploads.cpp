@@ -29,14 +29,14 @@ request_error upload_error(const char* field, std::string_view text)
 
 // The recording as the lesson's last video, in the course's default subscription.
 std::vector<media_part> uploaded_part(
-    const media_catalog& media, const recording_upload& u, const std::string& code)
+    const media_catalog& media, const recording_upload& upload, const std::string& code)
 {
     media_part out;
-    out.lesson_id = u.lesson_id;
+    out.lesson_id = upload.lesson_id;
     out.boom_media = code;
-    out.title = u.title;
+    out.title = upload.title;
     for (const auto& m : media.existing)
-        if (m.lesson_id == u.lesson_id)
+        if (m.lesson_id == upload.lesson_id)
             out.part = std::max(out.part, m.part + 1);
     return {out};
 }
@@ -46,22 +46,22 @@ std::vector<media_part> uploaded_part(
 async::task<void> begin_upload(
     gateway& app, const actor& by, std::int64_t course_id, base::uuid show_id, std::int64_t lesson_id)
 {
-    media_view v;
+    media_view view;
     const auto params = co_await app.db.snapshot([&](db::transaction& tx) {
-        v = read_media_view(tx, app, course_id);
+        view = read_media_view(tx, app, course_id);
         return recording_to_upload(tx, course_id, show_id, lesson_id);
     });
     if (!params)
         throw upload_error("show_id", say("No recording is ready for this event."));
     if (params->is_asked)
         co_return;
-    if (!v.api_key)
+    if (!view.api_key)
         throw upload_error("course_id", say("This course has no Boomstream API key yet."));
-    if (plan_media_changes(v.media, uploaded_part(v.media, *params, "00000000")).first_refused())
+    if (plan_media_changes(view.media, uploaded_part(view.media, *params, "00000000")).first_refused())
         throw upload_error("lesson_id", say("This lesson was not found in the course on Stepik."));
-    auto upload_target = co_await app.checks.boomstream.find_file_by_title(*v.api_key, params->file_title);
+    auto upload_target = co_await app.checks.boomstream.find_file_by_title(*view.api_key, params->file_title);
     if (!upload_target.error && upload_target.code.empty())
-        upload_target = co_await app.checks.boomstream.create_upload_url(*v.api_key, params->file_title);
+        upload_target = co_await app.checks.boomstream.create_upload_url(*view.api_key, params->file_title);
     if (upload_target.error)
         throw upload_error("course_id", problem_message(*upload_target.error));
     co_await app.db.transact(
@@ -69,30 +69,30 @@ async::task<void> begin_upload(
 }
 
 void attach_upload(
-    db::transaction& tx, const recording_upload& u, const std::string& code, bool is_subscribed)
+    db::transaction& tx, const recording_upload& upload, const std::string& code, bool is_subscribed)
 {
-    lock_course(tx, u.course_id);
-    const auto c = require_course(tx, u.course_id, "course");
-    const auto media = load_media_catalog(tx, c);
-    const auto rows = uploaded_part(media, u, code);
-    const bool is_there =
-        std::ranges::any_of(media.existing, [&](const media_part& m) { return m.boom_media == code; });
+    lock_course(tx, upload.course_id);
+    const auto course = require_course(tx, upload.course_id, "course");
+    const auto media = load_media_catalog(tx, course);
+    const auto rows = uploaded_part(media, upload, code);
+    const bool is_there = std::ranges::any_of(
+        media.existing, [&](const media_part& video) { return video.boom_media == code; });
     const bool fits = is_subscribed && !plan_media_changes(media, rows).first_refused();
     actor by;
     by.who = "web-gateway";
-    if (finish_upload(tx, u, fits || is_there ? upload_state::done : upload_state::not_attached, code) &&
+    if (finish_upload(tx, upload, fits || is_there ? upload_state::done : upload_state::not_attached, code) &&
         fits && !is_there)
-        put_media(tx, by, c, rows, std::nullopt, false);
+        put_media(tx, by, course, rows, std::nullopt, false);
 }
 
 async::task<http::response> recording_upload_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request);
-    const auto show_id = validate_uuid(f.text("show_id"), "show_id");
-    const auto lesson_id = f.id("lesson");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto show_id = validate_uuid(submitted.text("show_id"), "show_id");
+    const auto lesson_id = submitted.id("lesson");
+    submitted.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto back = "/admin/events/" + base::to_string(show_id) + "/live/recording";
     const auto wrong =
@@ -121,29 +121,29 @@ async::task<http::response> recording_upload_route(gateway& app, api_call& call)
 // video to a subscription twice does no harm, so after a crash at any point the next poll repeats the steps.
 async::task<void> poll_uploads(gateway& app)
 {
-    media_view v;
-    const auto u = co_await app.db.transact([&](db::transaction& tx) {
+    media_view view;
+    const auto upload = co_await app.db.transact([&](db::transaction& tx) {
         auto due = claim_sent_upload(tx);
         if (due)
-            v = read_media_view(tx, app, due->course_id);
+            view = read_media_view(tx, app, due->course_id);
         return due;
     });
-    if (!u)
+    if (!upload)
         co_return;
-    const auto key = v.api_key.value_or(base::secret());
-    const auto file = co_await app.checks.boomstream.find_file_by_title(key, u->file_title);
+    const auto key = view.api_key.value_or(base::secret());
+    const auto file = co_await app.checks.boomstream.find_file_by_title(key, upload->file_title);
     std::optional<credential_problem>
         not_subscribed; // a course without a subscription gets one with the video
-    if (file.is_processed && v.media.default_subscription)
+    if (file.is_processed && view.media.default_subscription)
         not_subscribed =
-            co_await app.checks.boomstream.add_video(key, *v.media.default_subscription, file.code);
+            co_await app.checks.boomstream.add_video(key, *view.media.default_subscription, file.code);
     co_await app.db.transact([&](db::transaction& tx) {
         if (file.is_processed &&
-            (not_subscribed != credential_problem::boomstream_unavailable || u->is_given_up))
-            attach_upload(tx, *u, file.code, !not_subscribed);
-        else if (u->is_given_up || (u->is_overdue && !file.error && file.code.empty()))
-            finish_upload(tx, *u, file.code.empty() ? upload_state::not_arrived : upload_state::not_processed,
-                std::nullopt);
+            (not_subscribed != credential_problem::boomstream_unavailable || upload->is_given_up))
+            attach_upload(tx, *upload, file.code, !not_subscribed);
+        else if (upload->is_given_up || (upload->is_overdue && !file.error && file.code.empty()))
+            finish_upload(tx, *upload,
+                file.code.empty() ? upload_state::not_arrived : upload_state::not_processed, std::nullopt);
     });
 }
 

@@ -74,20 +74,20 @@ void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const s
     mail::enqueue(tx, out);
 }
 
-base::secret decrypt_email_token(const base::keyring& keys, const mail::queued_email& l)
+base::secret decrypt_email_token(const base::keyring& keys, const mail::queued_email& email)
 {
-    if (l.secret_ciphertext.empty())
+    if (email.secret_ciphertext.empty())
         return {};
-    const auto id = base::to_string(l.id);
-    auto token = keys.decrypt(email_encryption_context(id), l.secret_ciphertext);
+    const auto id = base::to_string(email.id);
+    auto token = keys.decrypt(email_encryption_context(id), email.secret_ciphertext);
     if (!token.has_value())
         throw std::runtime_error("could not decrypt the queued email with SECRET_KEY");
     return std::move(*token);
 }
 
-std::string current_recipient_email(db::transaction& tx, const mail::queued_email& l)
+std::string current_recipient_email(db::transaction& tx, const mail::queued_email& email)
 {
-    const auto rows = tx.exec(select_email, l.user_id);
+    const auto rows = tx.exec(select_email, email.user_id);
     return rows.empty() ? std::string() : db::get<std::string>(rows[0], "email");
 }
 

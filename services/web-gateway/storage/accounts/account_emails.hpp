@@ -42,9 +42,9 @@ void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const s
 inline constexpr const char* invitation_email_kind = "invitation";
 
 // Empty if the email has no token. Throws runtime_error if SECRET_KEY does not decrypt it.
-base::secret decrypt_email_token(const base::keyring& keys, const mail::queued_email& l);
+base::secret decrypt_email_token(const base::keyring& keys, const mail::queued_email& email);
 
 // The recipient's current email; empty if the user no longer exists.
-std::string current_recipient_email(db::transaction& tx, const mail::queued_email& l);
+std::string current_recipient_email(db::transaction& tx, const mail::queued_email& email);
 
 } // namespace coursegate::web_gateway

@@ -17,9 +17,9 @@ bool is_scope_usable_by_team(std::string_view scope, const team_rights& teams)
         (scope == api_scope::grants && holds(right::students)) ||
         (scope == api_scope::courses && holds(right::course)))
         return true;
-    return std::ranges::any_of(slices::enabled_slices(), [&](const slices::slice& s) {
-        return std::ranges::any_of(
-            s.routes, [&](const slices::route& r) { return r.scope == scope && holds(r.needs); });
+    return std::ranges::any_of(slices::enabled_slices(), [&](const slices::slice& slice) {
+        return std::ranges::any_of(slice.routes,
+            [&](const slices::route& route) { return route.scope == scope && holds(route.needs); });
     });
 }
 

@@ -77,18 +77,19 @@ request_error key_limit_error()
 
 } // namespace
 
-void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k)
+void create_api_key(db::transaction& tx, const actor& by, const new_api_key& key)
 {
-    tx.exec(lock_owner, k.user_id);
-    if (db::get<int>(tx.exec(count_keys, k.user_id)[0], "keys") >= max_api_keys)
+    tx.exec(lock_owner, key.user_id);
+    if (db::get<int>(tx.exec(count_keys, key.user_id)[0], "keys") >= max_api_keys)
         throw key_limit_error();
-    queue_security_alert(
-        tx, k.user_id, security_change::changed, texts::say("API key created: {name}"), {{"name", k.name}});
-    const std::vector<std::string> scopes(k.scopes.begin(), k.scopes.end());
-    tx.exec(insert_key, k.key_id, k.user_id, k.name, k.hint, db::bytea_param(k.key_hash), scopes, k.days);
-    write_audit(tx, by, "api_key.create", audit_user_name(k.user_id), nullptr,
-        {{"key_id", base::to_string(k.key_id)}, {"name", k.name}, {"hint", k.hint}, {"scopes", scopes},
-            {"days", k.days ? nlohmann::json(*k.days) : nlohmann::json()}});
+    queue_security_alert(tx, key.user_id, security_change::changed, texts::say("API key created: {name}"),
+        {{"name", key.name}});
+    const std::vector<std::string> scopes(key.scopes.begin(), key.scopes.end());
+    tx.exec(insert_key, key.key_id, key.user_id, key.name, key.hint, db::bytea_param(key.key_hash), scopes,
+        key.days);
+    write_audit(tx, by, "api_key.create", audit_user_name(key.user_id), nullptr,
+        {{"key_id", base::to_string(key.key_id)}, {"name", key.name}, {"hint", key.hint}, {"scopes", scopes},
+            {"days", key.days ? nlohmann::json(*key.days) : nlohmann::json()}});
 }
 
 std::vector<listed_api_key> list_api_keys(db::transaction& tx, const base::uuid& user_id)
@@ -138,15 +139,15 @@ void record_api_key_used(db::transaction& tx, const base::uuid& key_id)
 int notify_expiring_api_keys(db::transaction& tx)
 {
     using texts::say;
-    for (const auto& r : tx.exec(mark_expiring)) {
+    for (const auto& row : tx.exec(mark_expiring)) {
         events::notification_requested notification(events::sender::school(),
-            db::get<base::uuid>(r, "user_id"),
-            "api_key_ends/" + base::to_string(db::get<base::uuid>(r, "key_id")),
+            db::get<base::uuid>(row, "user_id"),
+            "api_key_ends/" + base::to_string(db::get<base::uuid>(row, "key_id")),
             say("Your API key expires soon"),
             say("“{name}” expires {when}. Create a new key and update the application that uses it."),
-            {{"name", db::get<std::string>(r, "name")}});
-        notification.times = {{"when", db::get<base::time_point>(r, "expires_at")}};
-        notification.until = db::get<base::time_point>(r, "expires_at");
+            {{"name", db::get<std::string>(row, "name")}});
+        notification.times = {{"when", db::get<base::time_point>(row, "expires_at")}};
+        notification.until = db::get<base::time_point>(row, "expires_at");
         notification.set_link("/profile/api-keys", say("Manage API keys"));
         outbox::add(tx, service_name, notification);
     }

@@ -30,7 +30,7 @@ struct new_api_key
     std::optional<int> days{};                 // lifetime; nullopt: until it is revoked
 };
 // Throws `request_error` (conflict, naming "name") when the person has max_api_keys already.
-void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k);
+void create_api_key(db::transaction& tx, const actor& by, const new_api_key& key);
 
 struct listed_api_key
 {

@@ -92,14 +92,14 @@ std::optional<std::string> consume_email_link(
 email_recipient find_email_recipient(
     db::transaction& tx, const std::string& email, const std::optional<base::uuid>& only)
 {
-    const auto r = tx.exec(select_recipient, email, only)[0];
+    const auto row = tx.exec(select_recipient, email, only)[0];
     email_recipient out;
-    out.user_id = db::get_optional<base::uuid>(r, "id");
-    out.is_verified = db::get<bool>(r, "is_verified");
+    out.user_id = db::get_optional<base::uuid>(row, "id");
+    out.is_verified = db::get<bool>(row, "is_verified");
     // If the access code alone is not enough, neither is an email to an unverified address.
     const bool needs_more = needs_extra_verification(tx, out.user_id.value_or(base::uuid{}));
     const bool is_open_note =
-        !db::get<bool>(r, "is_closed") && (!needs_more || db::get<bool>(r, "is_vouched_for"));
+        !db::get<bool>(row, "is_closed") && (!needs_more || db::get<bool>(row, "is_vouched_for"));
     out.can_sign_in = out.user_id && (out.is_verified || is_open_note);
     return out;
 }

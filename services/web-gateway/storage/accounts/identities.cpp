@@ -156,10 +156,10 @@ void clear_unverified_identity(
     if (who.provider == identity_provider::google)
         return; // Google accounts are never entered
     const bool is_stepik = who.provider == identity_provider::stepik;
-    for (const auto& r :
+    for (const auto& row :
         tx.exec(is_stepik ? select_unverified_stepik : select_unverified_telegram, who.subject, keeps))
     {
-        const auto id = db::get<base::uuid>(r, "id");
+        const auto id = db::get<base::uuid>(row, "id");
         store_identity(tx, id, who.provider, std::nullopt, "");
         write_audit(tx, by, "identity.unlink", audit_user_name(id),
             identity_audit_json(who.provider, who.subject), nullptr);

@@ -176,14 +176,14 @@ BOOST_DESCRIBE_STRUCT(account_credentials, (),
 
 account_credentials load_credentials(db::transaction& tx, const base::uuid& id)
 {
-    const auto r = tx.exec(select_credentials, id)[0];
-    auto out = db::read<account_credentials>(r);
+    const auto row = tx.exec(select_credentials, id)[0];
+    auto out = db::read<account_credentials>(row);
     if (is_placeholder_email(*out.email))
         out.email.reset();
-    out.stepik = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.telegram = db::get_optional<std::int64_t>(r, "telegram_id");
-    out.google = db::get_optional<std::string>(r, "google_sub");
-    out.password = db::get_optional<std::string>(r, "password_hash");
+    out.stepik = db::get_optional<std::int64_t>(row, "stepik_user_id");
+    out.telegram = db::get_optional<std::int64_t>(row, "telegram_id");
+    out.google = db::get_optional<std::string>(row, "google_sub");
+    out.password = db::get_optional<std::string>(row, "password_hash");
     return out;
 }
 
@@ -192,7 +192,7 @@ account_credentials load_credentials(db::transaction& tx, const base::uuid& id)
 class field_merger
 {
 public:
-    explicit field_merger(merge_plan& p) : plan_(p) {}
+    explicit field_merger(merge_plan& plan) : plan_(plan) {}
 
     template <class T>
     void move_or_drop(
@@ -211,16 +211,16 @@ private:
 };
 
 template <class T>
-void drop_method(merge_plan& p, const char* name, std::optional<T>& method)
+void drop_method(merge_plan& plan, const char* name, std::optional<T>& method)
 {
     if (std::exchange(method, std::nullopt))
-        p.dropped_fields.emplace_back(name);
+        plan.dropped_fields.emplace_back(name);
 }
 
 // An author may have added a sign-in method, or the author's own address, to an account that the author
 // created. After a merge with an account that the student uses, that would open everything there. So the
 // student's own account stays, with only its own sign-in methods.
-void prevent_author_takeover(merge_plan& p, const account_credentials& here, account_credentials& theirs)
+void prevent_author_takeover(merge_plan& plan, const account_credentials& here, account_credentials& theirs)
 {
     if (here.is_authors && theirs.has_come_in) {
         input::error_message why;
@@ -237,42 +237,42 @@ void prevent_author_takeover(merge_plan& p, const account_credentials& here, acc
     }
     if (!theirs.is_authors || !here.has_come_in)
         return;
-    drop_method(p, "email", theirs.email);
-    drop_method(p, "phone", theirs.phone);
-    drop_method(p, "google", theirs.google);
+    drop_method(plan, "email", theirs.email);
+    drop_method(plan, "phone", theirs.phone);
+    drop_method(plan, "google", theirs.google);
     if (theirs.is_telegram_verified)
-        drop_method(p, "telegram", theirs.telegram);
+        drop_method(plan, "telegram", theirs.telegram);
     // The Stepik ID moves as an unverified ID entered by the author: its results count, and it signs nobody in.
     if (std::exchange(theirs.is_stepik_verified, false))
         theirs.stepik_id_scope_course_ids = theirs.makers_courses;
 }
 
 // The Stepik ID still counts for progress, but signs nobody in.
-void keep_only_telegram(merge_plan& p, account_credentials& theirs)
+void keep_only_telegram(merge_plan& plan, account_credentials& theirs)
 {
-    drop_method(p, "email", theirs.email); // and with it the password
-    drop_method(p, "phone", theirs.phone);
-    drop_method(p, "google", theirs.google);
+    drop_method(plan, "email", theirs.email); // and with it the password
+    drop_method(plan, "phone", theirs.phone);
+    drop_method(plan, "google", theirs.google);
     if (std::exchange(theirs.is_stepik_verified, false))
-        p.dropped_fields.emplace_back("stepik");
+        plan.dropped_fields.emplace_back("stepik");
 }
 
 // What moves is left in `theirs`.
-void plan_credential_moves(merge_plan& p, const account_credentials& here, account_credentials& theirs)
+void plan_credential_moves(merge_plan& plan, const account_credentials& here, account_credentials& theirs)
 {
-    field_merger s(p);
-    s.move_or_drop("email", here.email, theirs.email);
-    s.move_or_drop(
+    field_merger merger(plan);
+    merger.move_or_drop("email", here.email, theirs.email);
+    merger.move_or_drop(
         "stepik", here.stepik, theirs.stepik, !here.is_stepik_verified && theirs.is_stepik_verified);
-    s.move_or_drop("telegram", here.telegram, theirs.telegram,
+    merger.move_or_drop("telegram", here.telegram, theirs.telegram,
         !here.is_telegram_verified && theirs.is_telegram_verified);
-    s.move_or_drop("google", here.google, theirs.google);
-    s.move_or_drop("phone", here.phone, theirs.phone);
+    merger.move_or_drop("google", here.google, theirs.google);
+    merger.move_or_drop("phone", here.phone, theirs.phone);
     // A password moves only with its email, and never if it had a second factor, because the factor does not move.
     if (theirs.email && !theirs.has_factor)
-        s.move_or_drop("password", here.password, theirs.password);
+        merger.move_or_drop("password", here.password, theirs.password);
     else if (std::exchange(theirs.password, std::nullopt))
-        p.dropped_fields.emplace_back("password");
+        plan.dropped_fields.emplace_back("password");
 }
 
 merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const base::uuid& source,

@@ -130,9 +130,9 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     // An issuer may have given the owner a link to the bot in this very session, so nothing of it stays.
     const auto since = before.delegated_by ? std::nullopt : before.since;
     std::vector<std::string> ended;
-    const auto end = [&](const char* method, const db::statement& s) {
+    const auto end = [&](const char* method, const db::statement& statement) {
         if (before.signed_in_by != method && proof.method != method &&
-            tx.exec(s, user_id, since).affected_rows() > 0)
+            tx.exec(statement, user_id, since).affected_rows() > 0)
             ended.emplace_back(method);
     };
     end("google", end_google);

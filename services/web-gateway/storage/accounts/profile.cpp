@@ -241,18 +241,19 @@ constexpr db::statement anonymize_requests{"accounts.anonymize_requests", R"(
 constexpr db::statement anonymize_audit{
     "accounts.anonymize_audit", "select accounts.erase_user_from_audit_log($1)"};
 
-nlohmann::json audit_json(const user_profile& p)
+nlohmann::json audit_json(const user_profile& profile)
 {
-    return {{"first_name", p.first_name}, {"last_name", p.last_name}, {"locale", p.language},
-        {"time_zone", p.time_zone}};
+    return {{"first_name", profile.first_name}, {"last_name", profile.last_name},
+        {"locale", profile.language}, {"time_zone", profile.time_zone}};
 }
 
-nlohmann::json audit_json(const notification_settings& n)
+nlohmann::json audit_json(const notification_settings& settings)
 {
-    const auto quiet =
-        n.quiet_from ? nlohmann::json(*n.quiet_from + "-" + n.quiet_to.value_or("")) : nlohmann::json();
-    return {{"by_telegram", n.by_telegram}, {"by_email", n.by_email}, {"quiet", quiet},
-        {"offers", n.wants_offers}, {"muted_topics", n.muted_topics}};
+    const auto quiet = settings.quiet_from
+                           ? nlohmann::json(*settings.quiet_from + "-" + settings.quiet_to.value_or(""))
+                           : nlohmann::json();
+    return {{"by_telegram", settings.by_telegram}, {"by_email", settings.by_email}, {"quiet", quiet},
+        {"offers", settings.wants_offers}, {"muted_topics", settings.muted_topics}};
 }
 
 } // namespace
@@ -283,15 +284,15 @@ std::vector<std::string> list_sellers_with_consent(db::transaction& tx, const ba
 notification_settings load_notification_settings(db::transaction& tx, const base::uuid& user_id)
 {
     notification_settings out;
-    for (const auto& r : tx.exec(select_notifications, user_id)) {
-        out.by_telegram = db::get<bool>(r, "notify_by_telegram");
-        out.by_email = db::get<bool>(r, "notify_by_email");
+    for (const auto& row : tx.exec(select_notifications, user_id)) {
+        out.by_telegram = db::get<bool>(row, "notify_by_telegram");
+        out.by_email = db::get<bool>(row, "notify_by_email");
         out.wants_offers =
-            db::get<bool>(r, "wants_offers") || !db::get<std::vector<std::string>>(r, "sellers").empty();
-        for (const auto& topic : db::get<std::vector<std::string>>(r, "muted_topics"))
+            db::get<bool>(row, "wants_offers") || !db::get<std::vector<std::string>>(row, "sellers").empty();
+        for (const auto& topic : db::get<std::vector<std::string>>(row, "muted_topics"))
             out.muted_topics.insert(topic);
-        out.quiet_from = db::get_optional<std::string>(r, "quiet_from");
-        out.quiet_to = db::get_optional<std::string>(r, "quiet_to");
+        out.quiet_from = db::get_optional<std::string>(row, "quiet_from");
+        out.quiet_to = db::get_optional<std::string>(row, "quiet_to");
     }
     return out;
 }
@@ -342,10 +343,10 @@ void save_notification_settings(db::transaction& tx, const actor& by, const base
 std::string export_personal_data(db::transaction& tx, const base::uuid& user_id, const base::uuid& session_id)
 {
     std::vector<std::string> services, parts;
-    for (const auto& s : slices::enabled_slices())
-        if (s.extends("accounts.v_personal_data")) {
-            services.push_back(s.service);
-            parts.push_back(s.schemas.front());
+    for (const auto& slice : slices::enabled_slices())
+        if (slice.extends("accounts.v_personal_data")) {
+            services.push_back(slice.service);
+            parts.push_back(slice.schemas.front());
         }
     return db::get<std::string>(tx.exec(select_all, user_id, services, parts, session_id)[0], "all_about");
 }

@@ -65,11 +65,11 @@ void require_user_exists(db::transaction& tx, const base::uuid& user_id)
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "id");
 }
 
-nlohmann::json role_audit_json(const role_assignment& r)
+nlohmann::json role_audit_json(const role_assignment& assignment)
 {
-    nlohmann::json out{{"role", r.role}};
-    if (r.course_id)
-        out["course_id"] = *r.course_id;
+    nlohmann::json out{{"role", assignment.role}};
+    if (assignment.course_id)
+        out["course_id"] = *assignment.course_id;
     return out;
 }
 
@@ -128,10 +128,10 @@ nlohmann::json list_role_assignments(db::transaction& tx)
 std::vector<role_assignment> roles_of(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<role_assignment> out;
-    for (const auto& r : tx.exec(select_roles, user_id)) {
+    for (const auto& row : tx.exec(select_roles, user_id)) {
         role_assignment one;
-        one.role = db::get<std::string>(r, "role");
-        one.course_id = db::get_optional<std::int64_t>(r, "course_id");
+        one.role = db::get<std::string>(row, "role");
+        one.course_id = db::get_optional<std::int64_t>(row, "course_id");
         out.push_back(std::move(one));
     }
     return out;

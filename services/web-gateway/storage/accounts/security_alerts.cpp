@@ -58,12 +58,12 @@ bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys
     const auto rows = tx.exec(take_due, mails);
     if (rows.empty())
         return false;
-    const auto& r = rows[0];
-    if (const auto email = db::get_optional<std::string>(r, "email"); email && mails)
-        queue_account_email(tx, keys, db::get<base::uuid>(r, "user_id"),
-            std::string(security_alert_email_kind), base::secret(db::get<std::string>(r, "changes")), email,
-            db::get<std::string>(r, "language"));
-    tx.exec(clear_address, db::get<base::uuid>(r, "notification_id"));
+    const auto& row = rows[0];
+    if (const auto email = db::get_optional<std::string>(row, "email"); email && mails)
+        queue_account_email(tx, keys, db::get<base::uuid>(row, "user_id"),
+            std::string(security_alert_email_kind), base::secret(db::get<std::string>(row, "changes")), email,
+            db::get<std::string>(row, "language"));
+    tx.exec(clear_address, db::get<base::uuid>(row, "notification_id"));
     return true;
 }
 
@@ -71,11 +71,11 @@ std::vector<input::error_message> parse_security_changes(std::string_view messag
 {
     std::vector<input::error_message> out;
     for (const auto& change : nlohmann::json::parse(message)) {
-        input::error_message s;
-        s.text = change.at("text").get<std::string>();
+        input::error_message error;
+        error.text = change.at("text").get<std::string>();
         for (const auto& [name, value] : change.at("with").items())
-            s.values.emplace_back(name, value.get<std::string>());
-        out.push_back(std::move(s));
+            error.values.emplace_back(name, value.get<std::string>());
+        out.push_back(std::move(error));
     }
     return out;
 }

@@ -110,21 +110,23 @@ active_session read_active_session(const pqxx::row& row)
 
 } // namespace
 
-void start_session(db::transaction& tx, const actor& by, const new_session& s)
+void start_session(db::transaction& tx, const actor& by, const new_session& session)
 {
-    nlohmann::json after{{"session_id", base::to_string(s.session_id)}, {"signed_in_by", s.signed_in_by}};
-    if (s.replaces) {
-        const auto gone = tx.exec(delete_by_token, db::bytea_param(*s.replaces));
+    nlohmann::json after{
+        {"session_id", base::to_string(session.session_id)}, {"signed_in_by", session.signed_in_by}};
+    if (session.replaces) {
+        const auto gone = tx.exec(delete_by_token, db::bytea_param(*session.replaces));
         if (!gone.empty())
             after["replaces"] = base::to_string(db::get<base::uuid>(gone[0], "session_id"));
     }
-    tx.exec(insert_session, s.session_id, db::bytea_param(s.token_hash), s.user_id, s.signed_in_by,
-        s.user_agent, s.address, s.ttl.count(), s.second_factor_verified_at, s.issued_by);
-    write_audit(tx, by, "session.start", audit_user_name(s.user_id), nullptr, after);
-    if (!s.language.empty() || !s.time_zone.empty())
-        tx.exec(init_user_settings, s.user_id, s.language, s.time_zone);
-    if (s.stepik_proof)
-        link_verified_stepik(tx, by, s.user_id, s.session_id, *s.stepik_proof);
+    tx.exec(insert_session, session.session_id, db::bytea_param(session.token_hash), session.user_id,
+        session.signed_in_by, session.user_agent, session.address, session.ttl.count(),
+        session.second_factor_verified_at, session.issued_by);
+    write_audit(tx, by, "session.start", audit_user_name(session.user_id), nullptr, after);
+    if (!session.language.empty() || !session.time_zone.empty())
+        tx.exec(init_user_settings, session.user_id, session.language, session.time_zone);
+    if (session.stepik_proof)
+        link_verified_stepik(tx, by, session.user_id, session.session_id, *session.stepik_proof);
 }
 
 std::optional<active_session> find_session(db::transaction& tx, const std::string& token_hash)

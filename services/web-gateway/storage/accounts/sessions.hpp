@@ -42,7 +42,7 @@ struct new_session
 };
 // A session that an author's code or link begins is delegated: it ends as soon as the account has a role or a course
 // of somebody else's, unless its holder has proved to be the owner by then (ownership_verification.hpp).
-void start_session(db::transaction& tx, const actor& by, const new_session& s);
+void start_session(db::transaction& tx, const actor& by, const new_session& session);
 
 // A session and its user.
 struct active_session : authenticated_user

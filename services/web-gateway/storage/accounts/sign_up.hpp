@@ -23,6 +23,6 @@ struct sign_up_details
 
 // `params` without email.
 base::uuid sign_up_user(db::transaction& tx, const base::keyring& keys, const actor& by, new_user params,
-    const sign_up_details& n);
+    const sign_up_details& details);
 
 } // namespace coursegate::web_gateway

@@ -109,15 +109,15 @@ std::optional<found_account> find_matching_account(db::transaction& tx, const st
     return out;
 }
 
-stepik_account_match to_account_match(const found_account& a)
+stepik_account_match to_account_match(const found_account& account)
 {
     stepik_account_match out;
-    out.status = a.is_verified || a.may_be_claimed ? stepik_match_status::can_sign_in
-                                                   : stepik_match_status::has_account;
-    out.user_id = a.id;
-    if (a.has_its_email)
-        out.email = a.email;
-    out.is_owner = a.has_its_email || !a.is_authors_note;
+    out.status = account.is_verified || account.may_be_claimed ? stepik_match_status::can_sign_in
+                                                               : stepik_match_status::has_account;
+    out.user_id = account.id;
+    if (account.has_its_email)
+        out.email = account.email;
+    out.is_owner = account.has_its_email || !account.is_authors_note;
     return out;
 }
 
@@ -140,20 +140,20 @@ void claim_existing_account(
 }
 
 base::uuid create_account_from_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const stepik_account& who, const stepik_sign_up_options& n)
+    const stepik_account& who, const stepik_sign_up_options& options)
 {
     clear_unverified_stepik_id(tx, by, who.id);
     new_user params;
     params.first_name = who.first_name;
     params.last_name = who.last_name;
     params.stepik_user_id = who.id;
-    params.locale = n.language;
+    params.locale = options.language;
     auto emails = who.emails;
     if (const auto invited = find_invited_email(tx, who)) // the invitation knows the account by this address
         std::stable_partition(
             emails.begin(), emails.end(), [&](const auto& e) { return base::to_lower(e) == *invited; });
     const auto id =
-        sign_up_user(tx, keys, by, params, {emails, "stepik-" + std::to_string(who.id), n.mail_domain});
+        sign_up_user(tx, keys, by, params, {emails, "stepik-" + std::to_string(who.id), options.mail_domain});
     apply_stepik_proof(tx, by, id, who);
     tx.exec(prove_account, id);
     end_former_stepik_links(tx, id);
@@ -164,14 +164,14 @@ std::optional<stepik_proof> read_stepik_proof(const pqxx::result& rows)
 {
     if (rows.empty())
         return std::nullopt;
-    const auto& r = rows[0];
+    const auto& row = rows[0];
     stepik_proof out;
-    out.who.id = db::get<std::int64_t>(r, "stepik_user_id");
-    out.who.first_name = db::get<std::string>(r, "first_name");
-    out.who.last_name = db::get<std::string>(r, "last_name");
-    out.who.emails = db::get<std::vector<std::string>>(r, "emails");
-    out.who.courses = db::get<std::vector<std::int64_t>>(r, "enrolled_course_ids");
-    out.next = db::get<std::string>(r, "next");
+    out.who.id = db::get<std::int64_t>(row, "stepik_user_id");
+    out.who.first_name = db::get<std::string>(row, "first_name");
+    out.who.last_name = db::get<std::string>(row, "last_name");
+    out.who.emails = db::get<std::vector<std::string>>(row, "emails");
+    out.who.courses = db::get<std::vector<std::int64_t>>(row, "enrolled_course_ids");
+    out.next = db::get<std::string>(row, "next");
     return out;
 }
 
@@ -221,20 +221,21 @@ stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_a
 }
 
 stepik_account_match find_or_create_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const stepik_account& who, const stepik_sign_up_options& n)
+    const stepik_account& who, const stepik_sign_up_options& options)
 {
     find_identity_owner(tx, identity_of(who)); // locks this Stepik identity
     auto account = find_matching_account(tx, who);
     const bool is_student = !who.courses.empty() || is_enrolled_in_any_course(tx, who.id);
-    if (account && !account->is_verified && !account->may_be_claimed && n.creates_new_account && is_student)
+    if (account && !account->is_verified && !account->may_be_claimed && options.creates_new_account &&
+        is_student)
         account.reset();
     auto out = account ? to_account_match(*account) : stepik_account_match{};
-    const bool signs_up = !account && (is_student || n.needs_no_course || find_invited_email(tx, who));
-    if (signs_up && n.confirm_first)
+    const bool signs_up = !account && (is_student || options.needs_no_course || find_invited_email(tx, who));
+    if (signs_up && options.confirm_first)
         out.status = stepik_match_status::would_be_new;
     else if (signs_up) {
         out.status = stepik_match_status::can_sign_in;
-        out.user_id = create_account_from_stepik(tx, keys, by, who, n);
+        out.user_id = create_account_from_stepik(tx, keys, by, who, options);
     }
     else if (account && !account->is_verified && out.status == stepik_match_status::can_sign_in)
         claim_existing_account(tx, by, account->id, who);
@@ -243,10 +244,11 @@ stepik_account_match find_or_create_by_stepik(db::transaction& tx, const base::k
     return out;
 }
 
-void save_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& p)
+void save_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& proof)
 {
-    tx.exec(insert_proof, db::bytea_param(cookie_hash), p.who.id, p.who.first_name, p.who.last_name,
-        p.who.emails, p.who.courses, p.next, static_cast<int>(stepik_proof_ttl.count()));
+    tx.exec(insert_proof, db::bytea_param(cookie_hash), proof.who.id, proof.who.first_name,
+        proof.who.last_name, proof.who.emails, proof.who.courses, proof.next,
+        static_cast<int>(stepik_proof_ttl.count()));
 }
 
 std::optional<stepik_proof> find_stepik_proof(db::transaction& tx, const std::string& cookie_hash)

@@ -58,7 +58,7 @@ bool is_verified_stepik_account(db::transaction& tx, std::int64_t stepik_user_id
 
 // Claims or creates the account as needed. Two concurrent calls get the same account.
 stepik_account_match find_or_create_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const stepik_account& who, const stepik_sign_up_options& n);
+    const stepik_account& who, const stepik_sign_up_options& options);
 
 // The same without changing anything.
 stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_account& who);
@@ -71,7 +71,7 @@ struct stepik_proof
     std::string next; // where they wanted to go
 };
 // `cookie_hash`: 32 raw bytes, the hash of a cookie that only that browser has.
-void save_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& p);
+void save_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& proof);
 std::optional<stepik_proof> find_stepik_proof(db::transaction& tx, const std::string& cookie_hash);
 
 // Whether Stepik has verified, in that browser, that the person owns `user_id`: by the account's own email, or by an

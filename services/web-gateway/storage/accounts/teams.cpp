@@ -119,12 +119,13 @@ std::vector<team_member> list_team_members(
     db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& seller)
 {
     std::vector<team_member> out;
-    for (const auto& r : tx.exec(select_team, course_id, seller)) {
-        const auto email = db::get<std::string>(r, "email");
-        out.push_back({db::get<base::uuid>(r, "id"), name_or_email(db::get<std::string>(r, "name"), email),
-            display_email(email), permissions_from_names(db::get<std::vector<std::string>>(r, "permissions")),
-            permissions_from_names(db::get<std::vector<std::string>>(r, "ticked")),
-            db::get<bool>(r, "has_joined")});
+    for (const auto& row : tx.exec(select_team, course_id, seller)) {
+        const auto email = db::get<std::string>(row, "email");
+        out.push_back({db::get<base::uuid>(row, "id"),
+            name_or_email(db::get<std::string>(row, "name"), email), display_email(email),
+            permissions_from_names(db::get<std::vector<std::string>>(row, "permissions")),
+            permissions_from_names(db::get<std::vector<std::string>>(row, "ticked")),
+            db::get<bool>(row, "has_joined")});
     }
     return out;
 }

@@ -39,12 +39,13 @@ constexpr db::statement delete_old_confirmations{"accounts.delete_old_confirmati
 
 } // namespace
 
-base::uuid save_link_confirmation(db::transaction& tx, std::int64_t telegram_id, const link_confirmation& q)
+base::uuid save_link_confirmation(
+    db::transaction& tx, std::int64_t telegram_id, const link_confirmation& confirmation)
 {
     const auto id = base::new_uuid();
     tx.exec(upsert_question, telegram_id, id,
-        q.token_hash ? db::param(db::bytea_param(*q.token_hash)) : db::param(nullptr), q.user_ids,
-        link_confirmation_ttl.count());
+        confirmation.token_hash ? db::param(db::bytea_param(*confirmation.token_hash)) : db::param(nullptr),
+        confirmation.user_ids, link_confirmation_ttl.count());
     return id;
 }
 

@@ -22,7 +22,8 @@ struct link_confirmation
     std::vector<base::uuid> user_ids{};
 };
 // Replaces this Telegram account's previous confirmation request. Returns the ID that the reply must carry.
-base::uuid save_link_confirmation(db::transaction& tx, std::int64_t telegram_id, const link_confirmation& q);
+base::uuid save_link_confirmation(
+    db::transaction& tx, std::int64_t telegram_id, const link_confirmation& confirmation);
 // Consumes the confirmation request. Nothing if it is another account's, was replaced or is too old.
 std::optional<link_confirmation> consume_link_confirmation(
     db::transaction& tx, std::int64_t telegram_id, const base::uuid& question_id);

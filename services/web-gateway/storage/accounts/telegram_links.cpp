@@ -76,13 +76,13 @@ void adopt_chat_language(db::transaction& tx, const base::uuid& user_id, const t
         tx.exec(update_chat_language, user_id, *telegram.language);
 }
 
-void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i)
+void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& invitation)
 {
-    tx.exec(delete_invitations, i.user_id);
-    tx.exec(insert_invitation, db::bytea_param(i.token_hash), i.user_id, i.first_sign_in_only, i.ttl.count(),
-        i.issued_by);
-    write_audit(
-        tx, by, "telegram_link.create", audit_user_name(i.user_id), nullptr, {{"minutes", i.ttl.count()}});
+    tx.exec(delete_invitations, invitation.user_id);
+    tx.exec(insert_invitation, db::bytea_param(invitation.token_hash), invitation.user_id,
+        invitation.first_sign_in_only, invitation.ttl.count(), invitation.issued_by);
+    write_audit(tx, by, "telegram_link.create", audit_user_name(invitation.user_id), nullptr,
+        {{"minutes", invitation.ttl.count()}});
 }
 
 std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, const std::string& token_hash)

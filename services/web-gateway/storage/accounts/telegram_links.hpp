@@ -38,7 +38,7 @@ struct telegram_invitation
     std::optional<std::string> issued_by{};
 };
 // Replaces the person's earlier invitations.
-void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i);
+void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& invitation);
 
 struct opened_invitation
 {

@@ -53,10 +53,10 @@ constexpr db::statement select_invited{"accounts.select_invited", R"(
 // The invitations of people who have come into their author's course.
 void claim_due_invitations(db::transaction& tx, const actor& by)
 {
-    for (const auto& r : tx.exec(select_invited)) {
-        const auto id = db::get<base::uuid>(r, "id");
+    for (const auto& row : tx.exec(select_invited)) {
+        const auto id = db::get<base::uuid>(row, "id");
         lock_user_row(tx, id);
-        claim_invited_accounts(tx, by, id, {db::get<std::string>(r, "email")});
+        claim_invited_accounts(tx, by, id, {db::get<std::string>(row, "email")});
     }
 }
 

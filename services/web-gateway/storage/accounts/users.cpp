@@ -120,13 +120,14 @@ base::secret generate_access_code()
             return base::secret(digits);
 }
 
-nlohmann::json user_audit_json(const user& u)
+nlohmann::json user_audit_json(const user& account)
 {
-    return {{"email", u.email}, {"first_name", u.first_name}, {"last_name", u.last_name},
-        {"stepik_user_id", u.entered_stepik_id() ? nlohmann::json(*u.entered_stepik_id()) : nlohmann::json()},
-        {"telegram_id", u.telegram_id ? nlohmann::json(*u.telegram_id) : nlohmann::json()},
-        {"phone", u.phone ? nlohmann::json(*u.phone) : nlohmann::json()}, {"locale", u.locale},
-        {"boom_code_version", u.boom_code_version}};
+    return {{"email", account.email}, {"first_name", account.first_name}, {"last_name", account.last_name},
+        {"stepik_user_id",
+            account.entered_stepik_id() ? nlohmann::json(*account.entered_stepik_id()) : nlohmann::json()},
+        {"telegram_id", account.telegram_id ? nlohmann::json(*account.telegram_id) : nlohmann::json()},
+        {"phone", account.phone ? nlohmann::json(*account.phone) : nlohmann::json()},
+        {"locale", account.locale}, {"boom_code_version", account.boom_code_version}};
 }
 
 // Nothing if the person is not handed a code.
@@ -178,16 +179,17 @@ bool check_email_conflict(db::transaction& tx, const actor& by, const std::strin
     return !scope.everybody;
 }
 
-// Puts the ID where it belongs in `u`, or refuses it.
-void assign_stepik_id(db::transaction& tx, const actor& by, user& u, const std::optional<std::int64_t>& id)
+// Puts the ID where it belongs in `account`, or refuses it.
+void assign_stepik_id(
+    db::transaction& tx, const actor& by, user& account, const std::optional<std::int64_t>& id)
 {
-    u.stepik_user_id = u.pending_stepik_user_id = std::nullopt;
+    account.stepik_user_id = account.pending_stepik_user_id = std::nullopt;
     if (!id)
         return;
-    const auto verdict = classify_stepik_ids(tx, by.name(), {*id}, u.id).at(*id);
+    const auto verdict = classify_stepik_ids(tx, by.name(), {*id}, account.id).at(*id);
     if (verdict == stepik_id_status::duplicate)
         throw duplicate_field_error("stepik_user_id");
-    (verdict == stepik_id_status::pending ? u.pending_stepik_user_id : u.stepik_user_id) = id;
+    (verdict == stepik_id_status::pending ? account.pending_stepik_user_id : account.stepik_user_id) = id;
 }
 
 // When an admin enters the ID that an author had entered, the admin confirms it.

@@ -26,72 +26,73 @@ constexpr db::statement upsert_rule{"catalog.upsert_rule", R"(
 constexpr db::statement delete_rule{"catalog.delete_rule",
     "delete from catalog.access_rules where course_id = $1 and scope = $2 and scope_id = $3"};
 
-nlohmann::json audit_snapshot(const access_rule& r)
+nlohmann::json audit_snapshot(const access_rule& rule)
 {
-    nlohmann::json out{{"scope", r.scope}, {"scope_id", r.scope_id}, {"rule", to_string(r.rule)}};
-    if (r.days)
-        out["days"] = *r.days;
+    nlohmann::json out{{"scope", rule.scope}, {"scope_id", rule.scope_id}, {"rule", to_string(rule.rule)}};
+    if (rule.days)
+        out["days"] = *rule.days;
     return out;
 }
 
 void publish_rule_changed(
-    db::transaction& tx, const actor& by, const course& c, const std::string& scope, std::int64_t id)
+    db::transaction& tx, const actor& by, const course& course, const std::string& scope, std::int64_t id)
 {
     events::access_rule_changed changed;
-    changed.course_id = c.id;
+    changed.course_id = course.id;
     changed.scope = scope;
     changed.scope_id = id;
     outbox::add(tx, service_name, changed, cause_of(by));
 }
 
-std::string rule_audit_target(const course& c, const std::string& scope, std::int64_t scope_id)
+std::string rule_audit_target(const course& course, const std::string& scope, std::int64_t scope_id)
 {
-    const auto out = "course/" + std::to_string(c.id) + "/rule";
+    const auto out = "course/" + std::to_string(course.id) + "/rule";
     return scope == "course" ? out : out + "/" + scope + "/" + std::to_string(scope_id);
 }
 
 } // namespace
 
-void put_rule(db::transaction& tx, const actor& by, const course& c, const access_rule& rule)
+void put_rule(db::transaction& tx, const actor& by, const course& course, const access_rule& rule)
 {
-    lock_course(tx, c.id);
+    lock_course(tx, course.id);
     if (rule.scope != "course") {
-        const auto media = load_media_catalog(tx, c);
-        require_structure(tx, media, c, "course_id");
+        const auto media = load_media_catalog(tx, course);
+        require_structure(tx, media, course, "course_id");
         const bool is_module = rule.scope == "module";
-        const bool there = std::any_of(media.structure.begin(), media.structure.end(), [&](const lesson& l) {
-            return !l.is_removed && (is_module ? l.module_id : l.id) == rule.scope_id;
-        });
+        const bool there =
+            std::any_of(media.structure.begin(), media.structure.end(), [&](const lesson& lesson) {
+                return !lesson.is_removed && (is_module ? lesson.module_id : lesson.id) == rule.scope_id;
+            });
         if (!there)
             throw request_error(error_kind::not_found,
                 is_module ? slug::module_not_found : slug::lesson_not_found,
                 "The course has no " + rule.scope + " " + std::to_string(rule.scope_id) + ".", "scope_id");
     }
-    const auto rules = load_access_rules(tx, c.id);
+    const auto rules = load_access_rules(tx, course.id);
     const auto before = std::find_if(rules.begin(), rules.end(),
         [&](const access_rule& r) { return r.scope == rule.scope && r.scope_id == rule.scope_id; });
     if (before != rules.end() && *before == rule)
         return;
-    tx.exec(upsert_rule, c.id, rule.scope, rule.scope_id, std::string(to_string(rule.rule)), rule.days);
-    write_audit(tx, by, "rule.set", rule_audit_target(c, rule.scope, rule.scope_id),
+    tx.exec(upsert_rule, course.id, rule.scope, rule.scope_id, std::string(to_string(rule.rule)), rule.days);
+    write_audit(tx, by, "rule.set", rule_audit_target(course, rule.scope, rule.scope_id),
         before == rules.end() ? nlohmann::json() : audit_snapshot(*before), audit_snapshot(rule));
-    publish_rule_changed(tx, by, c, rule.scope, rule.scope_id);
+    publish_rule_changed(tx, by, course, rule.scope, rule.scope_id);
 }
 
-void remove_rule(
-    db::transaction& tx, const actor& by, const course& c, const std::string& scope, std::int64_t scope_id)
+void remove_rule(db::transaction& tx, const actor& by, const course& course, const std::string& scope,
+    std::int64_t scope_id)
 {
-    lock_course(tx, c.id);
-    const auto rules = load_access_rules(tx, c.id);
+    lock_course(tx, course.id);
+    const auto rules = load_access_rules(tx, course.id);
     const auto before = std::find_if(rules.begin(), rules.end(),
-        [&](const access_rule& r) { return r.scope == scope && r.scope_id == scope_id; });
+        [&](const access_rule& rule) { return rule.scope == scope && rule.scope_id == scope_id; });
     if (before == rules.end())
         throw request_error(error_kind::not_found, slug::rule_not_found, "No rule is set for this scope.",
             scope == "course" ? "scope" : "scope_id");
-    tx.exec(delete_rule, c.id, scope, scope_id);
+    tx.exec(delete_rule, course.id, scope, scope_id);
     write_audit(
-        tx, by, "rule.remove", rule_audit_target(c, scope, scope_id), audit_snapshot(*before), nullptr);
-    publish_rule_changed(tx, by, c, scope, scope_id);
+        tx, by, "rule.remove", rule_audit_target(course, scope, scope_id), audit_snapshot(*before), nullptr);
+    publish_rule_changed(tx, by, course, scope, scope_id);
 }
 
 } // namespace coursegate::web_gateway

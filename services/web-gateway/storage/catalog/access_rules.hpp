@@ -13,10 +13,10 @@
 namespace coursegate::web_gateway {
 
 // Throws `request_error`: module_not_found or lesson_not_found (scope_id), structure_unknown (course_id).
-void put_rule(db::transaction& tx, const actor& by, const course& c, const access_rule& rule);
+void put_rule(db::transaction& tx, const actor& by, const course& course, const access_rule& rule);
 
 // Throws `request_error`: rule_not_found (scope, or scope_id).
-void remove_rule(
-    db::transaction& tx, const actor& by, const course& c, const std::string& scope, std::int64_t scope_id);
+void remove_rule(db::transaction& tx, const actor& by, const course& course, const std::string& scope,
+    std::int64_t scope_id);
 
 } // namespace coursegate::web_gateway

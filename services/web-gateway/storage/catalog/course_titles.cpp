@@ -16,13 +16,13 @@ const db::due_condition course_is_untitled{
 std::vector<stepik::application> untitled_course_applications(db::transaction& tx, const base::keyring& keys)
 {
     std::vector<stepik::application> out;
-    for (const auto& c : list_courses(tx)) {
-        if (!c.title.empty() || c.state != course_state::connected)
+    for (const auto& course : list_courses(tx)) {
+        if (!course.title.empty() || course.state != course_state::connected)
             continue;
-        if (const auto secret = load_course_keys(tx, keys, c.id).stepik_client_secret) {
+        if (const auto secret = load_course_keys(tx, keys, course.id).stepik_client_secret) {
             auto& app = out.emplace_back();
-            app.course_id = c.id;
-            app.client_id = c.stepik_client_id;
+            app.course_id = course.id;
+            app.client_id = course.stepik_client_id;
             app.client_secret = *secret;
         }
     }

@@ -128,20 +128,20 @@ bool decrypts_to(const base::keyring& keys, const char* column, std::int64_t cou
     return opened.has_value() && *opened == value;
 }
 
-nlohmann::json audit_snapshot(const course_with_keys& k)
+nlohmann::json audit_snapshot(const course_with_keys& stored)
 {
-    const auto& c = k.course;
-    nlohmann::json out{{"title", c.title}, {"state", base::name_of(c.state)}, {"source", c.source},
-        {"stepik_client_id", c.stepik_client_id}};
+    const auto& course = stored.course;
+    nlohmann::json out{{"title", course.title}, {"state", base::name_of(course.state)},
+        {"source", course.source}, {"stepik_client_id", course.stepik_client_id}};
     out["sweep_interval_seconds"] =
-        c.sweep_interval_seconds ? nlohmann::json(*c.sweep_interval_seconds) : nlohmann::json();
+        course.sweep_interval_seconds ? nlohmann::json(*course.sweep_interval_seconds) : nlohmann::json();
     out["default_subscription"] =
-        c.default_subscription ? nlohmann::json(*c.default_subscription) : nlohmann::json();
+        course.default_subscription ? nlohmann::json(*course.default_subscription) : nlohmann::json();
     out["access_until"] =
-        c.access_until ? nlohmann::json(base::to_iso8601(*c.access_until)) : nlohmann::json();
-    out["boomstream_api_key"] = k.api_key_box ? "set" : "none";
-    out["contact"] = c.contact;
-    out["unlock_on_review"] = c.unlock_on_review;
+        course.access_until ? nlohmann::json(base::to_iso8601(*course.access_until)) : nlohmann::json();
+    out["boomstream_api_key"] = stored.api_key_box ? "set" : "none";
+    out["contact"] = course.contact;
+    out["unlock_on_review"] = course.unlock_on_review;
     return out;
 }
 
@@ -150,17 +150,17 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
     const course_settings& desired, const std::string& source)
 {
     auto out = before;
-    auto& c = out.course;
-    c.id = desired.id;
-    c.source = source;
-    c.title = desired.title.value_or(c.title);
-    c.state = desired.state.value_or(c.state);
-    c.stepik_client_id = desired.stepik_client_id.value_or(c.stepik_client_id);
-    c.default_subscription = desired.default_subscription.value_or(c.default_subscription);
-    c.access_until = desired.access_until.value_or(c.access_until);
-    c.sweep_interval_seconds = desired.sweep_interval_seconds.value_or(c.sweep_interval_seconds);
-    c.contact = desired.contact.value_or(c.contact);
-    c.unlock_on_review = desired.unlock_on_review.value_or(c.unlock_on_review);
+    auto& course = out.course;
+    course.id = desired.id;
+    course.source = source;
+    course.title = desired.title.value_or(course.title);
+    course.state = desired.state.value_or(course.state);
+    course.stepik_client_id = desired.stepik_client_id.value_or(course.stepik_client_id);
+    course.default_subscription = desired.default_subscription.value_or(course.default_subscription);
+    course.access_until = desired.access_until.value_or(course.access_until);
+    course.sweep_interval_seconds = desired.sweep_interval_seconds.value_or(course.sweep_interval_seconds);
+    course.contact = desired.contact.value_or(course.contact);
+    course.unlock_on_review = desired.unlock_on_review.value_or(course.unlock_on_review);
     constexpr auto secret_column = "stepik_client_secret_ciphertext";
     constexpr auto key_column = "boomstream_api_key_ciphertext";
     if (const auto& secret = desired.stepik_client_secret;
@@ -174,10 +174,10 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
             out.api_key_box = encrypt_key(keys, key_column, desired.id, *key);
     }
     if (out.secret_ciphertext != before.secret_ciphertext ||
-        c.stepik_client_id != before.course.stepik_client_id)
-        c.stepik_keys_updated_at = base::now();
+        course.stepik_client_id != before.course.stepik_client_id)
+        course.stepik_keys_updated_at = base::now();
     if (out.api_key_box != before.api_key_box)
-        c.boomstream_key_updated_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
+        course.boomstream_key_updated_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
     return out;
 }
 
@@ -186,18 +186,19 @@ db::param ciphertext_param(const std::optional<std::string>& box)
     return box ? db::bytea_param(*box) : db::param(std::nullopt);
 }
 
-pqxx::result write_course(db::transaction& tx, const db::statement& how, const course_with_keys& k)
+pqxx::result write_course(db::transaction& tx, const db::statement& how, const course_with_keys& stored)
 {
-    const auto& c = k.course;
-    return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id,
-        db::bytea_param(k.secret_ciphertext), ciphertext_param(k.api_key_box), c.default_subscription,
-        c.access_until, c.sweep_interval_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at,
-        c.contact, c.unlock_on_review);
+    const auto& course = stored.course;
+    return tx.exec(how, course.id, course.title, course.state, course.source, course.stepik_client_id,
+        db::bytea_param(stored.secret_ciphertext), ciphertext_param(stored.api_key_box),
+        course.default_subscription, course.access_until, course.sweep_interval_seconds,
+        course.stepik_keys_updated_at, course.boomstream_key_updated_at, course.contact,
+        course.unlock_on_review);
 }
 
-std::string course_audit_target(const course& c)
+std::string course_audit_target(const course& course)
 {
-    return "course/" + std::to_string(c.id);
+    return "course/" + std::to_string(course.id);
 }
 
 bool ends_earlier(const course& before, const course& after)
@@ -207,18 +208,18 @@ bool ends_earlier(const course& before, const course& after)
 
 request_error unconfirmed_expiry_error(int people)
 {
-    const auto n = std::to_string(people);
+    const auto count = std::to_string(people);
     return invalid("students_losing_access",
-        "With this expiry date, " + n + (people == 1 ? " person loses" : " people lose") +
-            " access earlier than before. Nothing was changed. Send \"students_losing_access\": " + n +
+        "With this expiry date, " + count + (people == 1 ? " person loses" : " people lose") +
+            " access earlier than before. Nothing was changed. Send \"students_losing_access\": " + count +
             " to confirm; \"dry_run\": true returns the count without making changes.");
 }
 
-void publish_course_connected(db::transaction& tx, const actor& by, const course& c)
+void publish_course_connected(db::transaction& tx, const actor& by, const course& course)
 {
     events::course_connected connected;
-    connected.course_id = c.id;
-    connected.source = c.source;
+    connected.course_id = course.id;
+    connected.source = course.source;
     outbox::add(tx, service_name, connected, cause_of(by));
 }
 
@@ -344,10 +345,10 @@ void request_sweep(db::transaction& tx, const actor& by, std::int64_t course_id)
 
 void publish_access_ended(db::transaction& tx)
 {
-    for (const auto& r : tx.exec(claim_expired_courses)) {
+    for (const auto& row : tx.exec(claim_expired_courses)) {
         events::access_ended ended;
-        ended.course_id = db::get<std::int64_t>(r, "course_id");
-        ended.access_until = db::get<base::time_point>(r, "access_until");
+        ended.course_id = db::get<std::int64_t>(row, "course_id");
+        ended.access_until = db::get<base::time_point>(row, "access_until");
         outbox::add(tx, service_name, ended);
     }
 }

@@ -105,16 +105,16 @@ std::vector<key_holder> list_key_holders(
 }
 
 course_settings load_own_keys(
-    db::transaction& tx, const base::keyring& keys, const actor& by, const course& c)
+    db::transaction& tx, const base::keyring& keys, const actor& by, const course& course)
 {
-    const auto owners = tx.exec(select_key_owners, c.id);
+    const auto owners = tx.exec(select_key_owners, course.id);
     const auto is_own = [&](const char* column) {
         return db::get_optional<base::uuid>(owners[0], column) == acting_user_id(by);
     };
-    const auto stored = load_course_keys(tx, keys, c.id);
+    const auto stored = load_course_keys(tx, keys, course.id);
     course_settings out;
     if (stored.stepik_client_secret && is_own("stepik_keys_owner_id")) {
-        out.stepik_client_id = c.stepik_client_id;
+        out.stepik_client_id = course.stepik_client_id;
         out.stepik_client_secret = stored.stepik_client_secret;
     }
     if (stored.boomstream_api_key && is_own("boomstream_key_owner_id"))

@@ -42,7 +42,7 @@ std::vector<key_holder> list_key_holders(
 
 // Settings that have only the course's keys that belong to `by`.
 course_settings load_own_keys(
-    db::transaction& tx, const base::keyring& keys, const actor& by, const course& c);
+    db::transaction& tx, const base::keyring& keys, const actor& by, const course& course);
 
 // Call before a person stops being an author of the course, or of all their courses. Cancels their offers of a transfer
 // and unfinished copies. Returns the courses that keep keys that may be theirs; each gets the problem former_author_keys.

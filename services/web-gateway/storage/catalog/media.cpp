@@ -105,10 +105,10 @@ nlohmann::json audit_snapshot(
     const std::vector<media_part>& parts, const std::map<std::string, std::string>& titles = {})
 {
     auto out = nlohmann::json::array();
-    for (const auto& m : parts) {
-        out.push_back({{"lesson_id", m.lesson_id}, {"part", m.part}, {"boom_media", m.boom_media},
-            {"subscription_code", json_of(m.subscription_code)}, {"title", m.title}});
-        if (const auto title = titles.find(m.boom_media); title != titles.end())
+    for (const auto& video : parts) {
+        out.push_back({{"lesson_id", video.lesson_id}, {"part", video.part}, {"boom_media", video.boom_media},
+            {"subscription_code", json_of(video.subscription_code)}, {"title", video.title}});
+        if (const auto title = titles.find(video.boom_media); title != titles.end())
             out.back()["boomstream_title"] = title->second;
     }
     return out;
@@ -132,27 +132,27 @@ void register_subscriptions(db::transaction& tx, std::int64_t course_id, const s
     tx.exec(insert_subscriptions, course_id, std::vector<std::string>(codes.begin(), codes.end()));
 }
 
-media_catalog load_media_catalog(db::transaction& tx, const courses::course& c)
+media_catalog load_media_catalog(db::transaction& tx, const courses::course& course)
 {
     media_catalog out;
-    out.default_subscription = c.default_subscription;
-    out.existing = load_course_media(tx, c.id);
-    for (const auto& r : tx.exec(select_kinds, c.id)) {
-        const auto code = db::get<std::string>(r, "subscription_code");
-        out.kinds.emplace(code, db::get<std::string>(r, "kind"));
-        if (db::get<bool>(r, "is_created"))
+    out.default_subscription = course.default_subscription;
+    out.existing = load_course_media(tx, course.id);
+    for (const auto& row : tx.exec(select_kinds, course.id)) {
+        const auto code = db::get<std::string>(row, "subscription_code");
+        out.kinds.emplace(code, db::get<std::string>(row, "kind"));
+        if (db::get<bool>(row, "is_created"))
             out.created_subscriptions.insert(code);
     }
-    out.structure = load_course_lessons(tx, c.id);
+    out.structure = load_course_lessons(tx, course.id);
     return out;
 }
 
 void require_structure(
-    db::transaction& tx, const media_catalog& media, const courses::course& c, const std::string& field)
+    db::transaction& tx, const media_catalog& media, const courses::course& course, const std::string& field)
 {
     if (!media.structure.empty())
         return;
-    const auto health = health_of_course(tx, c.id);
+    const auto health = health_of_course(tx, course.id);
     auto sentence = std::string("The lessons of this course have not been synced from Stepik yet. ");
     if (health && !health->ok && !health->problems.empty())
         sentence += "Blocked by: " + in_english(health->problems.front());
@@ -161,22 +161,22 @@ void require_structure(
     throw request_error(error_kind::conflict, slug::structure_unknown, sentence, field);
 }
 
-media_plan put_media(db::transaction& tx, const actor& by, const course& c,
+media_plan put_media(db::transaction& tx, const actor& by, const course& course,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
     bool whole_course, const std::set<std::string>& missing_videos)
 {
-    lock_course(tx, c.id);
-    auto course_videos = load_media_catalog(tx, c);
+    lock_course(tx, course.id);
+    auto course_videos = load_media_catalog(tx, course);
     course_videos.missing_videos = missing_videos;
     // Removing videos must work even if the lesson is gone. Every other change needs the lesson to exist.
     const bool takes_away =
         rows.empty() && std::any_of(course_videos.existing.begin(), course_videos.existing.end(),
-                            [&](const media_part& m) { return m.lesson_id == whole_lesson; });
+                            [&](const media_part& video) { return video.lesson_id == whole_lesson; });
     if (!takes_away) {
-        require_structure(tx, course_videos, c, "course_id");
+        require_structure(tx, course_videos, course, "course_id");
         const bool there =
             !whole_lesson || std::any_of(course_videos.structure.begin(), course_videos.structure.end(),
-                                 [&](const lesson& l) { return l.id == *whole_lesson; });
+                                 [&](const lesson& lesson) { return lesson.id == *whole_lesson; });
         if (!there)
             throw request_error(error_kind::not_found, slug::lesson_not_found,
                 "The course has no lesson " + std::to_string(*whole_lesson) + ".", "lesson_id");
@@ -188,57 +188,57 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     std::vector<std::int64_t> lessons, parts;
     for (const auto& m : plan.to_remove)
         lessons.push_back(m.lesson_id), parts.push_back(m.part);
-    tx.exec(delete_media, c.id, lessons, parts);
+    tx.exec(delete_media, course.id, lessons, parts);
 
     lessons.clear(), parts.clear();
     std::vector<std::string> media, subscriptions, titles, previous, moved_from;
     std::set<std::string> named;
-    for (const auto& m : plan.to_write) {
-        lessons.push_back(m.lesson_id);
-        parts.push_back(m.part);
-        media.push_back(m.boom_media);
-        subscriptions.push_back(m.subscription_code.value_or(""));
-        titles.push_back(m.title);
-        const auto history = with_history(course_videos, m);
+    for (const auto& video : plan.to_write) {
+        lessons.push_back(video.lesson_id);
+        parts.push_back(video.part);
+        media.push_back(video.boom_media);
+        subscriptions.push_back(video.subscription_code.value_or(""));
+        titles.push_back(video.title);
+        const auto history = with_history(course_videos, video);
         previous.push_back(fmt::to_string(fmt::join(history.previous_videos, ",")));
         moved_from.push_back(fmt::to_string(fmt::join(history.former_lesson_ids, ",")));
-        if (m.subscription_code)
-            named.insert(*m.subscription_code);
+        if (video.subscription_code)
+            named.insert(*video.subscription_code);
     }
-    tx.exec(insert_media, c.id, lessons, parts, media, subscriptions, titles, previous, moved_from);
-    tx.exec(match_origins_by_video, c.id, media);
-    register_subscriptions(tx, c.id, named);
+    tx.exec(insert_media, course.id, lessons, parts, media, subscriptions, titles, previous, moved_from);
+    tx.exec(match_origins_by_video, course.id, media);
+    register_subscriptions(tx, course.id, named);
     if (std::ranges::any_of(
-            plan.to_write, [&](const media_part& m) { return !subscription_of(course_videos, m); }))
-        request_subscription(tx, c.id, subscription_audience::students);
+            plan.to_write, [&](const media_part& video) { return !subscription_of(course_videos, video); }))
+        request_subscription(tx, course.id, subscription_audience::students);
 
-    auto target = "course/" + std::to_string(c.id);
+    auto target = "course/" + std::to_string(course.id);
     if (whole_lesson)
         target += "/lesson/" + std::to_string(*whole_lesson);
     write_audit(tx, by, "media.change", target,
-        audit_snapshot(plan.to_remove, load_boomstream_titles(tx, c.id)), audit_snapshot(plan.to_write));
-    publish_media_changed(tx, by, c.id, plan.changed_lessons);
+        audit_snapshot(plan.to_remove, load_boomstream_titles(tx, course.id)), audit_snapshot(plan.to_write));
+    publish_media_changed(tx, by, course.id, plan.changed_lessons);
     return plan;
 }
 
-bool put_subscription(
-    db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind)
+bool put_subscription(db::transaction& tx, const actor& by, const course& course, const std::string& code,
+    const std::string& kind)
 {
-    lock_course(tx, c.id);
-    const auto media = load_media_catalog(tx, c);
+    lock_course(tx, course.id);
+    const auto media = load_media_catalog(tx, course);
     const auto before = media.kinds.find(code);
     const bool is_new = before == media.kinds.end();
     if (!is_new && before->second == kind)
         return false;
-    tx.exec(upsert_subscription, c.id, code, kind);
+    tx.exec(upsert_subscription, course.id, code, kind);
     const bool had_type = !is_new && !before->second.empty();
-    write_audit(tx, by, "subscription.set", "course/" + std::to_string(c.id) + "/subscription/" + code,
+    write_audit(tx, by, "subscription.set", "course/" + std::to_string(course.id) + "/subscription/" + code,
         had_type ? nlohmann::json{{"kind", before->second}} : nlohmann::json(),
         nlohmann::json{{"kind", kind}});
     events::lesson_media_changed changed;
-    changed.course_id = c.id;
+    changed.course_id = course.id;
     changed.lesson_ids =
-        db::column<std::int64_t>(tx.exec(select_lessons_in_subscription, c.id, code), "lesson_id");
+        db::column<std::int64_t>(tx.exec(select_lessons_in_subscription, course.id, code), "lesson_id");
     if (had_type ||
         !changed.lesson_ids.empty()) // students may have codes in it even if no lesson has a video there
         outbox::add(tx, service_name, changed, cause_of(by));
@@ -255,10 +255,11 @@ void remove_previous_videos(
     publish_media_changed(tx, by, course_id, {lesson_id});
 }
 
-void move_videos(db::transaction& tx, const actor& by, const course& c, std::int64_t from, std::int64_t to)
+void move_videos(
+    db::transaction& tx, const actor& by, const course& course, std::int64_t from, std::int64_t to)
 {
-    lock_course(tx, c.id);
-    const auto media = load_media_catalog(tx, c);
+    lock_course(tx, course.id);
+    const auto media = load_media_catalog(tx, course);
     // The codes of a previous video belong to its lesson, so it could not play in the new one.
     if (std::ranges::any_of(media.existing,
             [&](const media_part& part) { return part.lesson_id == from && part.awaits_replacement(); }))
@@ -266,13 +267,14 @@ void move_videos(db::transaction& tx, const actor& by, const course& c, std::int
             "lesson", texts::say("Wait until the new video is ready, then move it."));
     if (std::ranges::count(lessons_without_videos(media), to, &lesson::id) == 0)
         throw site::validation_error("to_lesson", texts::say("Select a lesson that has no video."));
-    if (tx.exec(update_lesson_of_videos, c.id, from, to).affected_rows() == 0)
+    if (tx.exec(update_lesson_of_videos, course.id, from, to).affected_rows() == 0)
         throw site::validation_error("lesson", texts::say("This lesson no longer has a video."));
-    tx.exec(insert_video_move, c.id, from, to);
-    tx.exec(move_lesson_views, c.id, from, to);
-    tx.exec(move_playback_positions, c.id, from, to);
-    write_audit(tx, by, "media.change", lesson_target(c.id, to), {{"lesson_id", from}}, {{"lesson_id", to}});
-    publish_media_changed(tx, by, c.id, {std::min(from, to), std::max(from, to)});
+    tx.exec(insert_video_move, course.id, from, to);
+    tx.exec(move_lesson_views, course.id, from, to);
+    tx.exec(move_playback_positions, course.id, from, to);
+    write_audit(
+        tx, by, "media.change", lesson_target(course.id, to), {{"lesson_id", from}}, {{"lesson_id", to}});
+    publish_media_changed(tx, by, course.id, {std::min(from, to), std::max(from, to)});
 }
 
 void record_added_to_subscription(

@@ -24,23 +24,23 @@ void publish_media_changed(
 void register_subscriptions(db::transaction& tx, std::int64_t course_id, const std::set<std::string>& codes);
 
 // The course with its media, its structure and its subscriptions, as plan_media_changes wants them.
-media_catalog load_media_catalog(db::transaction& tx, const courses::course& c);
+media_catalog load_media_catalog(db::transaction& tx, const courses::course& course);
 
 // Throws `request_error` (structure_unknown, naming `field`) when Stepik's structure of the course was never read.
 void require_structure(
-    db::transaction& tx, const media_catalog& media, const courses::course& c, const std::string& field);
+    db::transaction& tx, const media_catalog& media, const courses::course& course, const std::string& field);
 
 // Plans a change of the media map and carries it out, unless a row is rejected or it is a dry run. Locks the course's
 // row, so a course has one writer at a time. Emits lesson_media_changed with the lessons that changed. Requests a
 // subscription if a video gets none.
-media_plan put_media(db::transaction& tx, const actor& by, const course& c,
+media_plan put_media(db::transaction& tx, const actor& by, const course& course,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
     bool whole_course = false, const std::set<std::string>& missing_videos = {});
 
 // Stores the type, and emits lesson_media_changed for its lessons if that is a change. Returns true when the
 // subscription is new.
-bool put_subscription(
-    db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind);
+bool put_subscription(db::transaction& tx, const actor& by, const course& course, const std::string& code,
+    const std::string& kind);
 
 // Stops the lesson's replaced videos at once, even for students who do not have the new ones yet.
 void remove_previous_videos(
@@ -48,7 +48,8 @@ void remove_previous_videos(
 
 // Moves a lesson's videos to a lesson that has none. Students who have them keep them. Throws `request_error` naming
 // "lesson" or "to_lesson".
-void move_videos(db::transaction& tx, const actor& by, const course& c, std::int64_t from, std::int64_t to);
+void move_videos(
+    db::transaction& tx, const actor& by, const course& course, std::int64_t from, std::int64_t to);
 
 // Its event has boomstream-grant check the video again.
 void record_added_to_subscription(

@@ -83,28 +83,28 @@ student_status read_student_status(const pqxx::row& row,
 
 } // namespace
 
-rule_impact compute_rule_impact(db::transaction& tx, const course& c, const media_catalog& media,
+rule_impact compute_rule_impact(db::transaction& tx, const course& course, const media_catalog& media,
     const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
     std::size_t limit, const std::vector<lesson>* redated)
 {
     const auto now = base::now();
-    courses::course sold = c;
-    sold.reserved = courses::load_reservation(tx, c.id);
+    courses::course sold = course;
+    sold.reserved = courses::load_reservation(tx, course.id);
     const auto old_terms = unlock_conditions_of(media.structure, before, media.existing);
     const auto new_terms = unlock_conditions_of(redated ? *redated : media.structure, after, media.existing);
     std::unordered_map<std::int64_t, std::size_t> positions;
     for (std::size_t i = 0; i < old_terms.size(); ++i)
         positions.emplace(old_terms[i].lesson_id, i);
-    const auto moves = courses::load_video_moves(tx, c.id);
-    const rule_change change{
-        old_terms, new_terms, former_rule_times(media.structure, before, after, load_rule_times(tx, c.id))};
+    const auto moves = courses::load_video_moves(tx, course.id);
+    const rule_change change{old_terms, new_terms,
+        former_rule_times(media.structure, before, after, load_rule_times(tx, course.id))};
     rule_impact out;
     std::optional<base::uuid> last;
     for (;;) {
-        const auto rows = tx.exec(select_people_for_preview, c.id, last, people_batch_size);
-        for (const auto& r : rows) {
-            const auto who = read_student_status(r, positions, moves);
-            const auto user_id = db::get<base::uuid>(r, "id");
+        const auto rows = tx.exec(select_people_for_preview, course.id, last, people_batch_size);
+        for (const auto& row : rows) {
+            const auto who = read_student_status(row, positions, moves);
+            const auto user_id = db::get<base::uuid>(row, "id");
             for (const auto lesson_id : lessons_unlocked_only_by(sold, change, who, now))
                 if (out.lockable.size() <= max_lockable)
                     out.lockable.push_back({user_id, lesson_id});
@@ -120,7 +120,7 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
             if (out.people.size() == limit)
                 continue;
             affected_person one;
-            one.email = db::get<std::string>(r, "email");
+            one.email = db::get<std::string>(row, "email");
             one.user_id = user_id;
             one.lessons = std::move(gained);
             out.people.push_back(std::move(one));

@@ -35,7 +35,7 @@ struct rule_impact
 
 // Counts the lessons with a video that would unlock at once, for people with a Boomstream code. With `sees_everybody`
 // outsiders count, too: their number is that of the whole school. `redated` are the lessons after a change of dates.
-rule_impact compute_rule_impact(db::transaction& tx, const course& c, const media_catalog& media,
+rule_impact compute_rule_impact(db::transaction& tx, const course& course, const media_catalog& media,
     const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
     std::size_t limit, const std::vector<lesson>* redated = nullptr);
 

@@ -73,20 +73,21 @@ subscription_status subscription_status_of(db::transaction& tx, std::int64_t cou
 }
 
 void apply_subscription_change(
-    db::transaction& tx, const actor& by, const course& c, const subscription_change& change)
+    db::transaction& tx, const actor& by, const course& course, const subscription_change& change)
 {
-    put_subscription(tx, by, c, change.code, "single");
+    put_subscription(tx, by, course, change.code, "single");
     std::vector<std::string> videos;
     videos.reserve(change.videos.size());
     for (const auto& m : change.videos)
         videos.push_back(m.boom_media);
-    const auto named = change.code == c.default_subscription ? std::nullopt : std::optional(change.code);
-    const auto lessons = db::column<std::int64_t>(tx.exec(assign_videos, c.id, videos, named), "lesson_id");
+    const auto named = change.code == course.default_subscription ? std::nullopt : std::optional(change.code);
+    const auto lessons =
+        db::column<std::int64_t>(tx.exec(assign_videos, course.id, videos, named), "lesson_id");
     if (lessons.empty())
         return;
-    write_audit(tx, by, "course.subscription", "course/" + std::to_string(c.id), nullptr,
+    write_audit(tx, by, "course.subscription", "course/" + std::to_string(course.id), nullptr,
         {{"subscription_code", change.code}, {"lessons", lessons}});
-    publish_media_changed(tx, by, c.id, lessons);
+    publish_media_changed(tx, by, course.id, lessons);
 }
 
 std::optional<std::int64_t> claim_due_type_check(db::transaction& tx)

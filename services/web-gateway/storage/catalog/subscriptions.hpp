@@ -34,9 +34,9 @@ struct subscription_status
 subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id);
 
 // Puts the videos of `change` into its subscription, which is stored as single. They name it themselves unless it
-// is the default of `c`. Stores the audit rows and the events in the caller's transaction.
+// is the default of `course`. Stores the audit rows and the events in the caller's transaction.
 void apply_subscription_change(
-    db::transaction& tx, const actor& by, const course& c, const subscription_change& change);
+    db::transaction& tx, const actor& by, const course& course, const subscription_change& change);
 
 // A course whose types are due to be read from Boomstream; nullopt if there is none. Schedules the next reading:
 // in an hour, or for an unknown type after a delay that doubles from 2 seconds to 5 minutes.

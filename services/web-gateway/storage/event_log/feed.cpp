@@ -69,14 +69,14 @@ void append_to_feed(db::transaction& tx, const std::vector<feed_record>& records
     std::vector<base::uuid> ids;
     std::vector<std::string> events, types, users;
     std::vector<std::int64_t> courses, lessons, students;
-    for (const auto& r : records) {
-        ids.push_back(r.event_id);
-        events.push_back(r.event);
-        types.push_back(r.type);
-        courses.push_back(r.course_id.value_or(0));
-        lessons.push_back(r.lesson_id.value_or(0));
-        students.push_back(r.stepik_user_id.value_or(0));
-        users.push_back(r.user_id ? base::to_string(*r.user_id) : "");
+    for (const auto& record : records) {
+        ids.push_back(record.event_id);
+        events.push_back(record.event);
+        types.push_back(record.type);
+        courses.push_back(record.course_id.value_or(0));
+        lessons.push_back(record.lesson_id.value_or(0));
+        students.push_back(record.stepik_user_id.value_or(0));
+        users.push_back(record.user_id ? base::to_string(*record.user_id) : "");
     }
     tx.exec(insert_feed, ids, events, types, courses, lessons, students, users);
     tx.notify(feed_channel);
@@ -139,12 +139,13 @@ std::vector<trail_event> recent_student_events(db::transaction& tx, std::int64_t
     const std::optional<base::uuid>& user_id, int limit)
 {
     std::vector<trail_event> out;
-    for (const auto& r : tx.exec(select_events_about, course_id, lesson_id, stepik_user_id, user_id, limit)) {
-        trail_event e;
-        e.event_id = db::get<base::uuid>(r, "event_id");
-        e.type = db::get<std::string>(r, "type");
-        e.recorded_at = db::get<base::time_point>(r, "recorded_at");
-        out.push_back(std::move(e));
+    for (const auto& row : tx.exec(select_events_about, course_id, lesson_id, stepik_user_id, user_id, limit))
+    {
+        trail_event event;
+        event.event_id = db::get<base::uuid>(row, "event_id");
+        event.type = db::get<std::string>(row, "type");
+        event.recorded_at = db::get<base::time_point>(row, "recorded_at");
+        out.push_back(std::move(event));
     }
     return out;
 }

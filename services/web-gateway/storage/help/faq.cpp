@@ -88,10 +88,11 @@ std::vector<faq_entry> sibling_faq_entries(
                          : locked_faq_entries(tx, who, db::get<std::string>(found[0], "list"));
 }
 
-void check_faq_texts(faq_entry& e)
+void check_faq_texts(faq_entry& entry)
 {
-    e.question = validate_plain_text(input::clean_text(e.question), "question", max_faq_question_length);
-    e.answer = validate_plain_text(e.answer, "answer", max_faq_answer_length);
+    entry.question =
+        validate_plain_text(input::clean_text(entry.question), "question", max_faq_question_length);
+    entry.answer = validate_plain_text(entry.answer, "answer", max_faq_answer_length);
 }
 
 request_error duplicate_faq_error()
@@ -101,10 +102,11 @@ request_error duplicate_faq_error()
 }
 
 // The audit log names a person "user/<id>".
-void audit_faq(db::transaction& tx, const actor& by, std::string_view what, const faq_entry& e)
+void audit_faq(db::transaction& tx, const actor& by, std::string_view what, const faq_entry& entry)
 {
-    const auto target = e.list.starts_with("author/") ? "user" + e.list.substr(e.list.find('/')) : e.list;
-    write_audit(tx, by, what, target, nullptr, {{"entry_id", base::to_string(e.entry_id)}});
+    const auto target =
+        entry.list.starts_with("author/") ? "user" + entry.list.substr(entry.list.find('/')) : entry.list;
+    write_audit(tx, by, what, target, nullptr, {{"entry_id", base::to_string(entry.entry_id)}});
 }
 
 } // namespace
@@ -180,10 +182,10 @@ faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_mem
 void remove_faq_entry(
     db::transaction& tx, const actor& by, const staff_member& who, const base::uuid& entry_id)
 {
-    for (const auto& e : sibling_faq_entries(tx, who, entry_id))
-        if (e.entry_id == entry_id) {
+    for (const auto& entry : sibling_faq_entries(tx, who, entry_id))
+        if (entry.entry_id == entry_id) {
             tx.exec(delete_faq_entry, entry_id);
-            audit_faq(tx, by, "faq.remove", e);
+            audit_faq(tx, by, "faq.remove", entry);
         }
 }
 

@@ -119,79 +119,81 @@ constexpr db::statement delete_old_questions{"accounts.delete_old_questions", R"
     delete from accounts.questions where question_id in (select question_id from accounts.questions
       where last_at < now() - interval '180 days' limit $1))"};
 
-question_thread require_question(db::transaction& tx, const question_search& s)
+question_thread require_question(db::transaction& tx, const question_search& search)
 {
-    auto found = find_questions(tx, s);
+    auto found = find_questions(tx, search);
     if (found.empty())
         throw not_found("Question not found.", "question_id");
     return std::move(found.front());
 }
 
 // Returns the `deduplication_key` of the notifications about the message. telegram-bot uses it to find the message text.
-std::string add_question_message(db::transaction& tx, const question_thread& q, bool is_answer,
+std::string add_question_message(db::transaction& tx, const question_thread& question, bool is_answer,
     const std::optional<base::uuid>& written_by, const std::string& entered)
 {
     const auto text = validate_plain_text(entered, "text", max_question_length);
-    const auto ordinal = static_cast<int>(q.messages.size()) + 1;
+    const auto ordinal = static_cast<int>(question.messages.size()) + 1;
     if (ordinal > max_thread_messages + (is_answer ? 10 : 0))
         throw limit_reached("text",
             {std::string(
                  say("This conversation has reached its message limit. Start a new question to continue.")),
                 {}});
     const auto message_id = base::new_uuid();
-    tx.exec(insert_question_message, message_id, q.question_id, ordinal, is_answer, written_by, text);
+    tx.exec(insert_question_message, message_id, question.question_id, ordinal, is_answer, written_by, text);
     return "question/" + base::to_string(message_id);
 }
 
-std::string_view question_subject_text(const question_thread& q)
+std::string_view question_subject_text(const question_thread& question)
 {
-    if (!q.course_id)
+    if (!question.course_id)
         return say("This is a general question for the school.");
-    if (q.homework_number)
+    if (question.homework_number)
         return say("The question is about submission #{number} in “{course}”.");
-    return q.lesson_id ? say("The question is about the lesson “{lesson}” in “{course}”.")
-                       : say("The question is about “{course}”.");
+    return question.lesson_id ? say("The question is about the lesson “{lesson}” in “{course}”.")
+                              : say("The question is about “{course}”.");
 }
 
 void notify_staff_of_question(
-    db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
+    db::transaction& tx, const question_thread& question, const std::string& deduplication_key)
 {
-    for (const auto& row : tx.exec(select_answerers, q.course_id)) {
+    for (const auto& row : tx.exec(select_answerers, question.course_id)) {
         events::notification_requested notification(events::sender::school(),
             db::get<base::uuid>(row, "user_id"), deduplication_key, say("You have a new question"),
-            question_subject_text(q));
-        if (q.course_id)
-            notification.values["course"] = q.course;
-        if (q.homework_number)
-            notification.values["number"] = std::to_string(*q.homework_number);
-        else if (q.lesson_id)
-            notification.values["lesson"] = q.lesson;
-        notification.course_id = q.course_id;
-        notification.about_user_id = q.user_id;
-        notification.set_link("/admin/questions/" + base::to_string(q.question_id), say("Reply on the site"));
+            question_subject_text(question));
+        if (question.course_id)
+            notification.values["course"] = question.course;
+        if (question.homework_number)
+            notification.values["number"] = std::to_string(*question.homework_number);
+        else if (question.lesson_id)
+            notification.values["lesson"] = question.lesson;
+        notification.course_id = question.course_id;
+        notification.about_user_id = question.user_id;
+        notification.set_link(
+            "/admin/questions/" + base::to_string(question.question_id), say("Reply on the site"));
         outbox::add(tx, service_name, notification);
     }
 }
 
 void notify_asker_of_answer(
-    db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
+    db::transaction& tx, const question_thread& question, const std::string& deduplication_key)
 {
-    events::notification_requested notification(events::sender::reply(), q.user_id, deduplication_key,
+    events::notification_requested notification(events::sender::reply(), question.user_id, deduplication_key,
         say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
-    notification.course_id = q.course_id;
+    notification.course_id = question.course_id;
     notification.urgent =
-        q.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
-    notification.set_link("/help/questions/" + base::to_string(q.question_id), say("View conversation"));
+        question.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
+    notification.set_link(
+        "/help/questions/" + base::to_string(question.question_id), say("View conversation"));
     outbox::add(tx, service_name, notification);
 }
 
 } // namespace
 
-std::vector<question_thread> find_questions(db::transaction& tx, const question_search& s)
+std::vector<question_thread> find_questions(db::transaction& tx, const question_search& search)
 {
-    auto out = db::read_all<question_thread>(
-        tx.exec(select_questions, s.question_id, s.asker, s.courses, s.is_unanswered, s.limit, s.skipped));
+    auto out = db::read_all<question_thread>(tx.exec(select_questions, search.question_id, search.asker,
+        search.courses, search.is_unanswered, search.limit, search.skipped));
     std::vector<base::uuid> ids;
     for (const auto& q : out)
         ids.push_back(q.question_id);
@@ -252,34 +254,34 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
                                    .affected_rows() == 0)
         throw request_error(error_kind::not_found, slug::course_not_found, "Course not found.", "course_id");
     tx.exec(lock_question, id);
-    const auto q = load_own_question(tx, params.user_id, id);
-    const auto deduplication_key = add_question_message(tx, q, false, std::nullopt, params.text);
+    const auto question = load_own_question(tx, params.user_id, id);
+    const auto deduplication_key = add_question_message(tx, question, false, std::nullopt, params.text);
     tx.exec(update_question_asked, id, params.bot);
-    if (!q.waiting_since)
+    if (!question.waiting_since)
         notify_staff_of_question(tx, require_question(tx, {.question_id = id}), deduplication_key);
     return id;
 }
 
-bool may_answer(const staff_rights& may, const question_thread& q)
+bool may_answer(const staff_rights& may, const question_thread& question)
 {
-    return may.can_edit(q.course_id.value_or(0));
+    return may.can_edit(question.course_id.value_or(0));
 }
 
 void answer_question(db::transaction& tx, const actor& by, const staff_member& who,
     const base::uuid& question_id, const std::optional<std::string>& text, const std::optional<int>& seen)
 {
     tx.exec(lock_question, question_id);
-    const auto q = question_for_staff(tx, who.rights, question_id);
-    if (!may_answer(who.rights, q))
+    const auto question = question_for_staff(tx, who.rights, question_id);
+    if (!may_answer(who.rights, question))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You do not have permission to answer this question.");
-    if (!text && !q.waiting_since)
+    if (!text && !question.waiting_since)
         return;
     if (text)
-        notify_asker_of_answer(tx, q, add_question_message(tx, q, true, who.user_id, *text));
-    tx.exec(update_question_answered, question_id, seen.value_or(static_cast<int>(q.messages.size())));
+        notify_asker_of_answer(tx, question, add_question_message(tx, question, true, who.user_id, *text));
+    tx.exec(update_question_answered, question_id, seen.value_or(static_cast<int>(question.messages.size())));
     write_audit(tx, by, text ? "question.answer" : "question.close",
-        q.course_id ? "course/" + std::to_string(*q.course_id) : "school", nullptr,
+        question.course_id ? "course/" + std::to_string(*question.course_id) : "school", nullptr,
         {{"question_id", base::to_string(question_id)}});
 }
 

@@ -60,7 +60,7 @@ struct question_search
     int skipped = 0;
 };
 // Those that wait come first, the oldest on top; then the others, the newest on top.
-std::vector<question_thread> find_questions(db::transaction& tx, const question_search& s);
+std::vector<question_thread> find_questions(db::transaction& tx, const question_search& search);
 
 // These throw `request_error` (not_found) for a question that the caller may not see.
 question_thread load_own_question(
@@ -97,7 +97,7 @@ struct new_question
 base::uuid ask_question(db::transaction& tx, const new_question& params);
 
 // Support and ops read questions, and answer none.
-bool may_answer(const staff_rights& may, const question_thread& q);
+bool may_answer(const staff_rights& may, const question_thread& question);
 
 // Stores the answer and notifies the asker; without `text` the question only stops waiting. `seen`: how many messages
 // the writer has read. If the asker has written more since, the question goes on waiting. Throws `request_error`:

@@ -78,13 +78,13 @@ std::vector<media_part> copied_videos(
     std::vector<media_part> original, const std::vector<media_part>& attached, const lesson_matches& matches)
 {
     std::vector<media_part> out;
-    for (auto& m : original) {
-        const auto copy = matches.find(m.lesson_id);
+    for (auto& video : original) {
+        const auto copy = matches.find(video.lesson_id);
         if (copy != matches.end() && std::ranges::none_of(attached, [&](const media_part& a) {
-                return a.lesson_id == copy->second.id || a.boom_media == m.boom_media;
+                return a.lesson_id == copy->second.id || a.boom_media == video.boom_media;
             }))
-            out.push_back({copy->second.id, m.part, std::move(m.boom_media), std::move(m.subscription_code),
-                std::move(m.title)});
+            out.push_back({copy->second.id, video.part, std::move(video.boom_media),
+                std::move(video.subscription_code), std::move(video.title)});
     }
     return out;
 }

@@ -141,29 +141,31 @@ void complete_transfer(db::transaction& tx, const base::keyring& keys, const act
     const course_transfer& offer, const base::uuid& recipient, course_settings entered)
 {
     require_transferable(tx, offer.course_id, offer.author_id);
-    const auto c = require_course(tx, offer.course_id, "course_id");
-    if (entered.stepik_client_id == c.stepik_client_id && !load_own_keys(tx, keys, by, c).stepik_client_id)
+    const auto course = require_course(tx, offer.course_id, "course_id");
+    if (entered.stepik_client_id == course.stepik_client_id &&
+        !load_own_keys(tx, keys, by, course).stepik_client_id)
         throw validation_error("stepik_client_id",
             say("This is the Stepik application of the current author. Create your own."));
     // A Boomstream project may have only one key, which then changes hands with the project.
     const bool is_same_key =
-        load_course_keys(tx, keys, c.id).boomstream_api_key == entered.boomstream_api_key.value();
+        load_course_keys(tx, keys, course.id).boomstream_api_key == entered.boomstream_api_key.value();
     entered.contact = ""; // students must not be sent to the former author
-    put_course(tx, keys, by, entered, c.source);
-    const role_assignment author{std::string(role::author), c.id};
+    put_course(tx, keys, by, entered, course.source);
+    const role_assignment author{std::string(role::author), course.id};
     assign_role(tx, keys, by, recipient, author);
-    remove_team_member(tx, by, c.id, recipient);
-    tx.exec(delete_transfer, c.id);
-    for (const auto& former : db::column<base::uuid>(tx.exec(update_transferred, c.id, recipient), "user_id"))
+    remove_team_member(tx, by, course.id, recipient);
+    tx.exec(delete_transfer, course.id);
+    for (const auto& former :
+        db::column<base::uuid>(tx.exec(update_transferred, course.id, recipient), "user_id"))
     {
         remove_role(tx, by, former, author);
-        remove_team_member(tx, by, c.id, former);
-        notify_former_author(tx, by, former, c.id,
+        remove_team_member(tx, by, course.id, former);
+        notify_former_author(tx, by, former, course.id,
             is_same_key
                 ? say("The transfer was accepted. The course no longer uses your Stepik application. The new author entered the same Boomstream key, so tell them before you change it.")
                 : say("The transfer was accepted. The course no longer uses your Stepik and Boomstream keys."));
     }
-    audit_transfer(tx, by, "course.transfer", c.id);
+    audit_transfer(tx, by, "course.transfer", course.id);
 }
 
 int purge_transfers(db::transaction& tx, int limit)

@@ -97,8 +97,8 @@ constexpr db::statement select_furthest{"learning.select_furthest", R"(
 
 int course_stats::opened() const
 {
-    return std::accumulate(
-        lessons.begin(), lessons.end(), 0, [](int sum, const lesson_stats& l) { return sum + l.opened; });
+    return std::accumulate(lessons.begin(), lessons.end(), 0,
+        [](int sum, const lesson_stats& stats) { return sum + stats.opened; });
 }
 
 course_stats load_course_stats(db::transaction& tx, std::int64_t course_id)
@@ -111,12 +111,12 @@ course_stats load_course_stats(db::transaction& tx, std::int64_t course_id)
     std::map<std::int64_t, int> opened;
     for (const auto& r : tx.exec(count_unlocked_lessons, course_id))
         opened[db::get<std::int64_t>(r, "lesson_id")] = db::get<int>(r, "people");
-    for (const auto& r : tx.exec(select_lessons, course_id)) {
-        auto l = db::read<lesson_stats>(r);
-        l.opened = opened[l.lesson_id];
-        l.title = db::get_optional<std::string>(r, "lesson_title").value_or("");
-        l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
-        out.lessons.push_back(std::move(l));
+    for (const auto& row : tx.exec(select_lessons, course_id)) {
+        auto lesson = db::read<lesson_stats>(row);
+        lesson.opened = opened[lesson.lesson_id];
+        lesson.title = db::get_optional<std::string>(row, "lesson_title").value_or("");
+        lesson.module_title = db::get_optional<std::string>(row, "module_title").value_or("");
+        out.lessons.push_back(std::move(lesson));
     }
     return out;
 }

@@ -52,10 +52,10 @@ std::optional<base::uuid> parse_user_target(const std::string& text)
 void fill_in_emails(db::transaction& tx, std::vector<audit_row>& rows)
 {
     std::vector<base::uuid> ids;
-    for (auto& r : rows) {
-        r.who_id = parse_user_target(r.actor);
-        r.target_id = parse_user_target(r.target);
-        for (const auto& id : {r.who_id, r.target_id})
+    for (auto& row : rows) {
+        row.who_id = parse_user_target(row.actor);
+        row.target_id = parse_user_target(row.target);
+        for (const auto& id : {row.who_id, row.target_id})
             if (id)
                 ids.push_back(*id);
     }
@@ -77,17 +77,18 @@ void fill_in_emails(db::transaction& tx, std::vector<audit_row>& rows)
 } // namespace
 
 std::vector<audit_row> find_audit_rows(
-    db::transaction& tx, const audit_filter& f, const std::optional<std::int64_t>& before, int limit)
+    db::transaction& tx, const audit_filter& filter, const std::optional<std::int64_t>& before, int limit)
 {
     set_search_timeout(tx);
-    auto target = f.target;
+    auto target = filter.target;
     if (target && target->find('@') != std::string::npos) {
-        const auto rows = tx.exec(select_id, *target, f.own);
+        const auto rows = tx.exec(select_id, *target, filter.own);
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }
-    auto out = db::read_all<audit_row>(tx.exec(select_audit_rows, f.visible_courses, f.own, f.person,
-        f.action, target, f.course_id, f.from, f.to, before, limit, f.daemon));
+    auto out =
+        db::read_all<audit_row>(tx.exec(select_audit_rows, filter.visible_courses, filter.own, filter.person,
+            filter.action, target, filter.course_id, filter.from, filter.to, before, limit, filter.daemon));
     fill_in_emails(tx, out);
     return out;
 }

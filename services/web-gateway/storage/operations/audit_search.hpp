@@ -60,6 +60,6 @@ struct audit_filter
 
 // Newest first; `before` is the last id of the previous page.
 std::vector<audit_row> find_audit_rows(
-    db::transaction& tx, const audit_filter& f, const std::optional<std::int64_t>& before, int limit);
+    db::transaction& tx, const audit_filter& filter, const std::optional<std::int64_t>& before, int limit);
 
 } // namespace coursegate::web_gateway

@@ -64,13 +64,13 @@ std::vector<external_buyer> external_buyers_of(db::transaction& tx, const studen
     std::int64_t course_id, int skip, int limit, const std::optional<base::uuid>& id)
 {
     std::vector<external_buyer> out;
-    for (const auto& r :
+    for (const auto& row :
         tx.exec(select_external, course_id, scope.everybody, scope.courses, scope.creator, skip, limit, id))
     {
-        auto b = db::read<external_buyer>(r);
-        b.id = db::get<base::uuid>(r, "external_buyer_id");
-        b.is_ignored = db::get<bool>(r, "is_ignored");
-        out.push_back(std::move(b));
+        auto buyer = db::read<external_buyer>(row);
+        buyer.id = db::get<base::uuid>(row, "external_buyer_id");
+        buyer.is_ignored = db::get<bool>(row, "is_ignored");
+        out.push_back(std::move(buyer));
     }
     return out;
 }

@@ -33,10 +33,10 @@ constexpr db::statement upsert_school{"catalog.upsert_school", R"(
 constexpr db::statement update_logo{"catalog.update_logo",
     "update catalog.school set logo = $1, logo_id = case when $1::bytea is not null then gen_random_uuid() end"};
 
-nlohmann::json audit_snapshot(const school_branding& s)
+nlohmann::json audit_snapshot(const school_branding& branding)
 {
-    return {{"name", s.name}, {"accent", s.accent},
-        {"logo", s.logo_id ? nlohmann::json(base::to_string(*s.logo_id)) : nlohmann::json()}};
+    return {{"name", branding.name}, {"accent", branding.accent},
+        {"logo", branding.logo_id ? nlohmann::json(base::to_string(*branding.logo_id)) : nlohmann::json()}};
 }
 
 } // namespace
@@ -44,10 +44,10 @@ nlohmann::json audit_snapshot(const school_branding& s)
 school_branding load_branding(db::transaction& tx)
 {
     school_branding out;
-    for (const auto& r : tx.exec(select_school)) {
-        out.name = db::get<std::string>(r, "name");
-        out.accent = db::get<std::string>(r, "accent");
-        out.logo_id = db::get_optional<base::uuid>(r, "logo_id");
+    for (const auto& row : tx.exec(select_school)) {
+        out.name = db::get<std::string>(row, "name");
+        out.accent = db::get<std::string>(row, "accent");
+        out.logo_id = db::get_optional<base::uuid>(row, "logo_id");
     }
     return out;
 }

@@ -61,10 +61,10 @@ daily_activity load_daily_activity(
     const auto today = days.at(days.size() - 2);
     auto out = db::read<daily_activity>(tx.exec(count_active, courses, today)[0]);
     out.passes.assign(days.size() - 1, 0);
-    for (const auto& r : tx.exec(select_days, courses, day_starts_param(days))) {
-        const auto ordinal = static_cast<std::size_t>(db::get<int>(r, "ordinal")); // from 1
+    for (const auto& row : tx.exec(select_days, courses, day_starts_param(days))) {
+        const auto ordinal = static_cast<std::size_t>(db::get<int>(row, "ordinal")); // from 1
         if (ordinal >= 1 && ordinal <= out.passes.size())
-            out.passes[ordinal - 1] = db::get<int>(r, "passes");
+            out.passes[ordinal - 1] = db::get<int>(row, "passes");
     }
     return out;
 }

@@ -68,13 +68,14 @@ void mark_already_unlocked(db::transaction& tx, std::vector<failed_message>& mes
     std::vector<std::size_t> passes;
     std::vector<std::int64_t> people, courses, lessons;
     for (std::size_t i = 0; i < messages.size(); ++i) {
-        const auto& m = messages[i];
-        if (m.type != "lesson_passed" || !m.stepik_user_id || !m.course_id || !m.lesson_id)
+        const auto& message = messages[i];
+        if (message.type != "lesson_passed" || !message.stepik_user_id || !message.course_id ||
+            !message.lesson_id)
             continue;
         passes.push_back(i);
-        people.push_back(*m.stepik_user_id);
-        courses.push_back(*m.course_id);
-        lessons.push_back(*m.lesson_id);
+        people.push_back(*message.stepik_user_id);
+        courses.push_back(*message.course_id);
+        lessons.push_back(*message.lesson_id);
     }
     for (const auto& r : tx.exec(select_opened, people, courses, lessons))
         messages[passes.at(static_cast<std::size_t>(db::get<std::int64_t>(r, "ordinal") - 1))].is_done = true;
@@ -86,10 +87,10 @@ void mark_already_processed(
     db::transaction& tx, const std::string& queue, std::vector<failed_message>& messages)
 {
     std::vector<std::string> handlers, ids;
-    for (const auto& m : messages)
-        for (const auto& handler : {m.handler, queue}) {
+    for (const auto& message : messages)
+        for (const auto& handler : {message.handler, queue}) {
             handlers.push_back(handler);
-            ids.push_back(m.message_id);
+            ids.push_back(message.message_id);
         }
     const auto handled = find_handled_ids(tx, queue, handlers, ids);
     for (auto& m : messages)
@@ -109,17 +110,17 @@ std::vector<subject_names> load_subject_names(
 {
     std::vector<std::string> users;
     std::vector<std::int64_t> people, courses, lessons;
-    for (const auto& m : messages) {
-        users.push_back(m.user_id ? base::to_string(*m.user_id) : std::string());
-        people.push_back(m.stepik_user_id.value_or(0));
-        courses.push_back(m.course_id.value_or(0));
-        lessons.push_back(m.lesson_id.value_or(0));
+    for (const auto& message : messages) {
+        users.push_back(message.user_id ? base::to_string(*message.user_id) : std::string());
+        people.push_back(message.stepik_user_id.value_or(0));
+        courses.push_back(message.course_id.value_or(0));
+        lessons.push_back(message.lesson_id.value_or(0));
     }
     std::vector<subject_names> out;
-    for (const auto& r : tx.exec(select_names, users, people, courses, lessons,
+    for (const auto& row : tx.exec(select_names, users, people, courses, lessons,
              scope.everybody ? std::nullopt : std::optional(scope.courses), scope.creator))
-        out.push_back({name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),
-            db::get<std::string>(r, "lesson"), db::get<std::string>(r, "course")});
+        out.push_back({name_or_email(db::get<std::string>(row, "name"), db::get<std::string>(row, "email")),
+            db::get<std::string>(row, "lesson"), db::get<std::string>(row, "course")});
     return out;
 }
 
@@ -135,20 +136,20 @@ std::vector<failed_message> load_logged_messages(db::transaction& tx, const std:
             events.push_back(*id);
         }
     }
-    for (const auto& r : tx.exec(select_events, events)) {
-        auto& m = *by_id.at(base::to_string(db::get<base::uuid>(r, "event_id")));
-        m.type = db::get<std::string>(r, "type");
-        m.course_id = db::get_optional<std::int64_t>(r, "course_id");
-        m.lesson_id = db::get_optional<std::int64_t>(r, "lesson_id");
-        m.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-        m.user_id = db::get_optional<base::uuid>(r, "user_id");
+    for (const auto& row : tx.exec(select_events, events)) {
+        auto& message = *by_id.at(base::to_string(db::get<base::uuid>(row, "event_id")));
+        message.type = db::get<std::string>(row, "type");
+        message.course_id = db::get_optional<std::int64_t>(row, "course_id");
+        message.lesson_id = db::get_optional<std::int64_t>(row, "lesson_id");
+        message.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
+        message.user_id = db::get_optional<base::uuid>(row, "user_id");
     }
     return out;
 }
 
-void save_redrive(db::transaction& tx, const redrive& r)
+void save_redrive(db::transaction& tx, const redrive& job)
 {
-    tx.exec(insert_redrive, r.id, r.queue, r.actor, r.requeued_message_ids, r.previously_processed);
+    tx.exec(insert_redrive, job.id, job.queue, job.actor, job.requeued_message_ids, job.previously_processed);
 }
 
 std::optional<redrive> find_redrive(db::transaction& tx, const base::uuid& id)

@@ -60,7 +60,7 @@ struct redrive
     std::vector<std::string> previously_processed; // not sent, and no longer dead letters
 };
 // Kept for 30 days; `at` is the database's now.
-void save_redrive(db::transaction& tx, const redrive& r);
+void save_redrive(db::transaction& tx, const redrive& job);
 std::optional<redrive> find_redrive(db::transaction& tx, const base::uuid& id);
 
 } // namespace coursegate::web_gateway

@@ -31,17 +31,17 @@ std::vector<failure_group> failures_by_cause(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int skip, int limit)
 {
     std::vector<failure_group> out;
-    for (const auto& r : tx.exec(select_groups, courses, skip, limit)) {
-        failure_group g;
-        g.cause.course_id = db::get<std::int64_t>(r, "course_id");
-        g.cause.reason = db::get<std::string>(r, "reason");
-        g.cause.needs_action = db::get<bool>(r, "needs_manual_action");
-        g.course_title = db::get<std::string>(r, "title");
-        g.grants = db::get<int>(r, "grants");
-        g.people = db::get<int>(r, "people");
-        g.since = db::get<base::time_point>(r, "since");
-        g.next_attempt_at = db::get_optional<base::time_point>(r, "next_attempt_at");
-        out.push_back(std::move(g));
+    for (const auto& row : tx.exec(select_groups, courses, skip, limit)) {
+        failure_group group;
+        group.cause.course_id = db::get<std::int64_t>(row, "course_id");
+        group.cause.reason = db::get<std::string>(row, "reason");
+        group.cause.needs_action = db::get<bool>(row, "needs_manual_action");
+        group.course_title = db::get<std::string>(row, "title");
+        group.grants = db::get<int>(row, "grants");
+        group.people = db::get<int>(row, "people");
+        group.since = db::get<base::time_point>(row, "since");
+        group.next_attempt_at = db::get_optional<base::time_point>(row, "next_attempt_at");
+        out.push_back(std::move(group));
     }
     return out;
 }
@@ -49,11 +49,11 @@ std::vector<failure_group> failures_by_cause(
 std::vector<failed_grant> list_failed_grants(db::transaction& tx, const failure_cause& cause, int limit)
 {
     std::vector<failed_grant> out;
-    for (const auto& r : tx.exec(select_failed, cause.course_id, cause.reason, cause.needs_action, limit)) {
-        auto g = db::read<failed_grant>(r);
-        g.attempts = db::get_optional<int>(r, "attempts").value_or(0);
-        g.since = db::get<base::time_point>(r, "updated_at");
-        out.push_back(std::move(g));
+    for (const auto& row : tx.exec(select_failed, cause.course_id, cause.reason, cause.needs_action, limit)) {
+        auto grant = db::read<failed_grant>(row);
+        grant.attempts = db::get_optional<int>(row, "attempts").value_or(0);
+        grant.since = db::get<base::time_point>(row, "updated_at");
+        out.push_back(std::move(grant));
     }
     return out;
 }

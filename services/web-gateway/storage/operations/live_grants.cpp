@@ -70,11 +70,11 @@ constexpr db::statement select_unlock_times{"access.select_unlock_times", R"(
 std::vector<live_grant> read_grants(const pqxx::result& rows)
 {
     std::vector<live_grant> out;
-    for (const auto& r : rows) {
-        auto g = db::read<live_grant>(r);
-        g.cause = db::get_optional<std::string>(r, "cause").value_or("");
-        g.priority = db::get_optional<std::string>(r, "priority").value_or("");
-        out.push_back(std::move(g));
+    for (const auto& row : rows) {
+        auto grant = db::read<live_grant>(row);
+        grant.cause = db::get_optional<std::string>(row, "cause").value_or("");
+        grant.priority = db::get_optional<std::string>(row, "priority").value_or("");
+        out.push_back(std::move(grant));
     }
     return out;
 }
@@ -82,43 +82,44 @@ std::vector<live_grant> read_grants(const pqxx::result& rows)
 } // namespace
 
 std::vector<live_grant> find_grants(
-    db::transaction& tx, const live_filter& f, const std::optional<base::uuid>& before, int limit)
+    db::transaction& tx, const live_filter& filter, const std::optional<base::uuid>& before, int limit)
 {
-    if (f.student)
+    if (filter.student)
         set_search_timeout(tx);
-    return read_grants(tx.exec(select_live_grants, f.visible_courses, f.course_id, f.lesson_id, f.student,
-        f.state, f.cause, f.from, f.to, before, limit, std::nullopt));
+    return read_grants(tx.exec(select_live_grants, filter.visible_courses, filter.course_id, filter.lesson_id,
+        filter.student, filter.state, filter.cause, filter.from, filter.to, before, limit, std::nullopt));
 }
 
 std::vector<live_grant> find_affected_grants(
-    db::transaction& tx, const live_filter& f, const affected_grants& which)
+    db::transaction& tx, const live_filter& filter, const affected_grants& which)
 {
     std::vector<std::int64_t> courses, lessons, students;
-    for (const auto& p : which.passes) {
-        courses.push_back(p.course_id);
-        lessons.push_back(p.lesson_id);
-        students.push_back(p.stepik_user_id);
+    for (const auto& pass : which.passes) {
+        courses.push_back(pass.course_id);
+        lessons.push_back(pass.lesson_id);
+        students.push_back(pass.stepik_user_id);
     }
     std::vector<base::uuid> notified_users;
     std::vector<std::int64_t> notified_courses, notified_lessons;
-    for (const auto& n : which.notifications) {
-        notified_users.push_back(n.user_id);
-        notified_courses.push_back(n.course_id);
-        notified_lessons.push_back(n.lesson_id);
+    for (const auto& notification : which.notifications) {
+        notified_users.push_back(notification.user_id);
+        notified_courses.push_back(notification.course_id);
+        notified_lessons.push_back(notification.lesson_id);
     }
     const auto ids = db::column<base::uuid>(tx.exec(select_affected, which.ids, courses, lessons, students,
                                                 notified_users, notified_courses, notified_lessons),
         "grant_id");
-    return read_grants(tx.exec(select_live_grants, f.visible_courses, f.course_id, f.lesson_id, f.student,
-        f.state, f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
+    return read_grants(tx.exec(select_live_grants, filter.visible_courses, filter.course_id, filter.lesson_id,
+        filter.student, filter.state, filter.cause, filter.from, filter.to, std::nullopt,
+        static_cast<int>(ids.size()), ids));
 }
 
-std::vector<latency_percentiles> load_unlock_latency(db::transaction& tx, const live_filter& f,
+std::vector<latency_percentiles> load_unlock_latency(db::transaction& tx, const live_filter& filter,
     const std::vector<base::time_point>& bounds, std::int64_t max_unlocks_measured)
 {
     return db::read_all<latency_percentiles>(
-        tx.exec(select_unlock_times, db::timestamp_array({bounds.begin(), bounds.end()}), f.visible_courses,
-            f.course_id, max_unlocks_measured / std::ssize(bounds)));
+        tx.exec(select_unlock_times, db::timestamp_array({bounds.begin(), bounds.end()}),
+            filter.visible_courses, filter.course_id, max_unlocks_measured / std::ssize(bounds)));
 }
 
 } // namespace coursegate::web_gateway

@@ -54,7 +54,7 @@ struct live_filter
 
 // Newest first; `before` is the last id of the previous page.
 std::vector<live_grant> find_grants(
-    db::transaction& tx, const live_filter& f, const std::optional<base::uuid>& before, int limit);
+    db::transaction& tx, const live_filter& filter, const std::optional<base::uuid>& before, int limit);
 
 // How events of the log name a grant: by its id, by the pass that caused it, or by the notification about it.
 struct affected_grants
@@ -77,7 +77,7 @@ struct affected_grants
 };
 // The grants that match the filter, the last changed first.
 std::vector<live_grant> find_affected_grants(
-    db::transaction& tx, const live_filter& f, const affected_grants& which);
+    db::transaction& tx, const live_filter& filter, const affected_grants& which);
 
 // Seconds from the earliest possible time of a pass to the unlocked video. Counts only new passes: a backfill says
 // nothing about speed.
@@ -92,7 +92,7 @@ struct latency_percentiles
 };
 // `bounds` are those of a site::report_period. Only the filter's `course_id` and `visible_courses` apply. Returns the
 // whole period first, then the bars that had grants; empty if there were none.
-std::vector<latency_percentiles> load_unlock_latency(db::transaction& tx, const live_filter& f,
+std::vector<latency_percentiles> load_unlock_latency(db::transaction& tx, const live_filter& filter,
     const std::vector<base::time_point>& bounds, std::int64_t max_unlocks_measured = 200'000);
 
 } // namespace coursegate::web_gateway

@@ -152,9 +152,10 @@ base::secret decrypt_access_code(
 }
 
 // Stores a row's error untranslated, so that each reader gets it in their language: ["text", [["letter", "а"]]].
-std::string serialize_row_error(const input::error_message& s)
+std::string serialize_row_error(const input::error_message& message)
 {
-    return s.empty() ? std::string() : nlohmann::json{s.text, nlohmann::json(s.values)}.dump();
+    return message.empty() ? std::string()
+                           : nlohmann::json{message.text, nlohmann::json(message.values)}.dump();
 }
 
 input::error_message deserialize_row_error(const std::optional<std::string>& text)
@@ -176,25 +177,25 @@ struct existing_accounts
     std::map<base::uuid, stored_expiry> expiries; // of `accounts`, if the import has a course
 };
 
-existing_accounts load_existing_accounts(
-    db::transaction& tx, const staff_member& by, const new_import& i, const std::vector<student_row>& rows)
+existing_accounts load_existing_accounts(db::transaction& tx, const staff_member& by,
+    const new_import& upload, const std::vector<student_row>& rows)
 {
     std::vector<std::string> emails;
     std::vector<std::int64_t> ids;
-    for (const auto& r : rows) {
-        if (r.error)
+    for (const auto& student : rows) {
+        if (student.error)
             continue;
-        emails.push_back(r.values.email);
-        if (r.values.stepik_user_id)
-            ids.push_back(*r.values.stepik_user_id);
+        emails.push_back(student.values.email);
+        if (student.values.stepik_user_id)
+            ids.push_back(*student.values.stepik_user_id);
     }
     existing_accounts out;
-    out.accounts = find_accounts_by_emails(tx, by, emails, !i.legacy_rows.empty());
-    if (i.course_id) {
+    out.accounts = find_accounts_by_emails(tx, by, emails, !upload.legacy_rows.empty());
+    if (upload.course_id) {
         std::vector<base::uuid> users;
         for (const auto& [email, account] : out.accounts)
             users.push_back(account.who.id);
-        out.expiries = load_student_expiries(tx, users, *i.course_id);
+        out.expiries = load_student_expiries(tx, users, *upload.course_id);
     }
     out.stepik_ids = classify_stepik_ids(tx, by.name, ids);
     return out;
@@ -209,31 +210,32 @@ struct row_plan
 
 // Leaves out a Stepik ID that another user has. With an end of access, the row is refused instead: that end would miss
 // the account that watches the videos.
-void drop_taken_stepik_id(const existing_accounts& others, const new_import& i, student_row& r)
+void drop_taken_stepik_id(const existing_accounts& others, const new_import& upload, student_row& student)
 {
-    if (r.error || !r.values.stepik_user_id ||
-        others.stepik_ids.at(*r.values.stepik_user_id) != stepik_id_status::duplicate)
+    if (student.error || !student.values.stepik_user_id ||
+        others.stepik_ids.at(*student.values.stepik_user_id) != stepik_id_status::duplicate)
         return;
-    if (const auto known = others.accounts.find(base::to_lower(r.values.email));
-        known != others.accounts.end() && !missing_field_updates(known->second, r.values).stepik_user_id)
+    if (const auto known = others.accounts.find(base::to_lower(student.values.email));
+        known != others.accounts.end() &&
+        !missing_field_updates(known->second, student.values).stepik_user_id)
         return;
     row_error taken{"stepik_user_id", std::string(slug::duplicate)};
-    r.values.stepik_user_id.reset();
-    if (i.course_id)
-        r.error = std::move(taken);
+    student.values.stepik_user_id.reset();
+    if (upload.course_id)
+        student.error = std::move(taken);
     else
-        r.add_warning(std::move(taken));
+        student.add_warning(std::move(taken));
 }
 
-row_plan plan_import_row(const existing_accounts& others, const student_row& r)
+row_plan plan_import_row(const existing_accounts& others, const student_row& student)
 {
-    if (r.error)
-        return {import_outcome::refused, *r.error};
-    row_plan out{import_outcome::new_, r.warning.value_or(row_error{})};
-    if (const auto known = others.accounts.find(base::to_lower(r.values.email));
+    if (student.error)
+        return {import_outcome::refused, *student.error};
+    row_plan out{import_outcome::new_, student.warning.value_or(row_error{})};
+    if (const auto known = others.accounts.find(base::to_lower(student.values.email));
         known != others.accounts.end())
     {
-        const auto changes = missing_field_updates(known->second, r.values);
+        const auto changes = missing_field_updates(known->second, student.values);
         out.outcome = changes.empty() ? import_outcome::known : import_outcome::fills;
         for (const auto& field : changed_field_names(changes))
             out.fills += (out.fills.empty() ? "" : ",") + field;
@@ -243,19 +245,20 @@ row_plan plan_import_row(const existing_accounts& others, const student_row& r)
 
 // A student of the legacy system may have signed in with Stepik under another address. Rejecting the row would leave
 // that account without its expiry, so the row names that account instead, and changes nothing else in it.
-std::vector<student_row> match_stepik_owners(db::transaction& tx, const staff_member& by, const new_import& i)
+std::vector<student_row> match_stepik_owners(
+    db::transaction& tx, const staff_member& by, const new_import& upload)
 {
-    auto rows = i.table.rows;
-    if (!i.course_id)
+    auto rows = upload.table.rows;
+    if (!upload.course_id)
         return rows;
     std::set<std::string> named;
     std::map<std::int64_t, student_row*> by_id;
     std::vector<std::int64_t> ids;
-    for (auto& r : rows) {
-        named.insert(base::to_lower(r.values.email));
-        if (!r.error && r.values.stepik_user_id) {
-            by_id[*r.values.stepik_user_id] = &r;
-            ids.push_back(*r.values.stepik_user_id);
+    for (auto& student : rows) {
+        named.insert(base::to_lower(student.values.email));
+        if (!student.error && student.values.stepik_user_id) {
+            by_id[*student.values.stepik_user_id] = &student;
+            ids.push_back(*student.values.stepik_user_id);
         }
     }
     for (const auto& owner : tx.exec(select_stepik_owners, ids)) {
@@ -271,31 +274,32 @@ std::vector<student_row> match_stepik_owners(db::transaction& tx, const staff_me
     return rows;
 }
 
-imported_access plan_row_access(const existing_accounts& others, const new_import& i, const student_row& r)
+imported_access plan_row_access(
+    const existing_accounts& others, const new_import& upload, const student_row& student)
 {
-    if (!i.course_id)
+    if (!upload.course_id)
         return {};
     std::optional<stored_expiry> stored;
-    if (const auto known = others.accounts.find(base::to_lower(r.values.email));
+    if (const auto known = others.accounts.find(base::to_lower(student.values.email));
         known != others.accounts.end())
         stored = others.expiries.at(known->second.who.id);
-    return plan_imported_access(stored, i.legacy_rows.at(r.line).access_until, base::now());
+    return plan_imported_access(stored, upload.legacy_rows.at(student.line).access_until, base::now());
 }
 
-void save_legacy_rows(db::transaction& tx, const existing_accounts& others, const new_import& i,
+void save_legacy_rows(db::transaction& tx, const existing_accounts& others, const new_import& upload,
     const std::vector<student_row>& rows)
 {
     std::vector<std::int64_t> lines, telegram_ids;
     std::vector<std::string> ends, effects, google_subs;
-    for (const auto& r : rows) {
-        const auto& legacy = i.legacy_rows.at(r.line);
-        lines.push_back(r.line);
+    for (const auto& student : rows) {
+        const auto& legacy = upload.legacy_rows.at(student.line);
+        lines.push_back(student.line);
         ends.push_back(legacy.access_until ? base::to_iso8601(*legacy.access_until) : "");
-        effects.emplace_back(plan_row_access(others, i, r).effect);
+        effects.emplace_back(plan_row_access(others, upload, student).effect);
         telegram_ids.push_back(legacy.telegram_id);
         google_subs.push_back(legacy.google_sub);
     }
-    tx.exec(update_legacy_rows, i.import_id, lines, ends, effects, telegram_ids, google_subs);
+    tx.exec(update_legacy_rows, upload.import_id, lines, ends, effects, telegram_ids, google_subs);
 }
 
 new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& row)
@@ -346,12 +350,12 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
     const auto identities = declared_identities(import, row);
     auto params = new_user_from_row(keys, import_id, row);
     params.is_code_given = params.first_code || identities.empty(); // a generated code would never expire
-    row_plan v{import_outcome::created,
+    row_plan plan{import_outcome::created,
         {db::get<std::string>(row, "error_column"), db::get<std::string>(row, "error_reason")}};
     std::optional<db::param> kept_code;
     try {
         if (db::get<import_outcome>(row, "outcome") == import_outcome::fills)
-            v.outcome = fill_missing_fields(tx, by, importer, params);
+            plan.outcome = fill_missing_fields(tx, by, importer, params);
         else {
             const auto made = create_user(tx, keys, by, params);
             for (const auto& who : identities)
@@ -362,20 +366,20 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
     }
     catch (const request_error& error) { // thrown before anything was written
         if (error.field() == "email")
-            v = {import_outcome::known};
+            plan = {import_outcome::known};
         else
-            v = {import_outcome::refused, {error.field(), error.slug()}};
+            plan = {import_outcome::refused, {error.field(), error.slug()}};
     }
     if (const auto course_id = db::get_optional<std::int64_t>(import, "course_id");
-        course_id && v.outcome != import_outcome::refused)
+        course_id && plan.outcome != import_outcome::refused)
     {
         const auto until = db::get_optional<base::time_point>(row, "access_until");
         for (const auto& [email, account] : find_accounts_by_emails(tx, importer, {params.email}, true))
             if (import_student_expiry(tx, by, account.who.id, *course_id, until) &&
-                v.outcome == import_outcome::known)
-                v.outcome = import_outcome::filled;
+                plan.outcome == import_outcome::known)
+                plan.outcome = import_outcome::filled;
     }
-    tx.exec(update_row, import_id, line, v.outcome, v.error.column, v.error.reason,
+    tx.exec(update_row, import_id, line, plan.outcome, plan.error.column, plan.error.reason,
         kept_code ? *kept_code : db::param(nullptr));
 }
 
@@ -384,58 +388,62 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
 const db::due_condition import_is_running{
     std::chrono::seconds(1), "exists (select from accounts.imports where state = 'running')"};
 
-void save_import_preview(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i)
+void save_import_preview(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& upload)
 {
-    if (db::get<std::int64_t>(tx.exec(count_started_rows, i.user_id)[0], "started") >= max_started_rows)
+    if (db::get<std::int64_t>(tx.exec(count_started_rows, upload.user_id)[0], "started") >= max_started_rows)
         throw site::invalid("table",
             input::error_message{
                 std::string(texts::say(
                     "You have reached the daily import limit of {n} rows. Please try again tomorrow.")),
                 {{"n", std::to_string(max_started_rows)}}});
-    const auto importer = load_importer(tx, i.user_id);
-    if (i.course_id)
-        site::require_can_edit(importer.rights, *i.course_id, "legacy.course_id");
-    auto rows = match_stepik_owners(tx, importer, i);
-    const auto others = load_existing_accounts(tx, importer, i, rows);
+    const auto importer = load_importer(tx, upload.user_id);
+    if (upload.course_id)
+        site::require_can_edit(importer.rights, *upload.course_id, "legacy.course_id");
+    auto rows = match_stepik_owners(tx, importer, upload);
+    const auto others = load_existing_accounts(tx, importer, upload, rows);
     std::vector<std::int64_t> lines;
     std::vector<std::int64_t> stepik_ids;
     std::vector<std::string> emails, first_names, last_names, boxes, locales, outcomes, columns, reasons,
         phones, text, fills;
-    for (auto& r : rows) {
-        drop_taken_stepik_id(others, i, r);
-        auto v = plan_import_row(others, r);
-        if ((v.outcome == import_outcome::known || v.outcome == import_outcome::fills) &&
-            plan_row_access(others, i, r).is_changed)
-            v = {import_outcome::fills, v.error, v.fills + (v.fills.empty() ? "" : ",") + "access_until"};
-        const bool is_new = v.outcome == import_outcome::new_;
-        lines.push_back(r.line);
-        emails.push_back(r.error ? r.email : r.values.email);
-        first_names.push_back(r.values.first_name);
-        last_names.push_back(r.values.last_name);
-        stepik_ids.push_back(r.values.stepik_user_id.value_or(0));
+    for (auto& student : rows) {
+        drop_taken_stepik_id(others, upload, student);
+        auto plan = plan_import_row(others, student);
+        if ((plan.outcome == import_outcome::known || plan.outcome == import_outcome::fills) &&
+            plan_row_access(others, upload, student).is_changed)
+            plan = {import_outcome::fills, plan.error,
+                plan.fills + (plan.fills.empty() ? "" : ",") + "access_until"};
+        const bool is_new = plan.outcome == import_outcome::new_;
+        lines.push_back(student.line);
+        emails.push_back(student.error ? student.email : student.values.email);
+        first_names.push_back(student.values.first_name);
+        last_names.push_back(student.values.last_name);
+        stepik_ids.push_back(student.values.stepik_user_id.value_or(0));
         // A code that will not be used is not kept.
-        boxes.push_back(is_new && r.values.first_code
-                            ? encrypt_access_code(keys, i.import_id, r.line, *r.values.first_code)
-                            : std::string());
-        locales.push_back(r.values.locale);
-        outcomes.emplace_back(base::name_of(v.outcome));
-        columns.push_back(v.error.column);
-        reasons.push_back(v.error.reason);
-        phones.push_back(r.values.phone.value_or(""));
-        text.push_back(serialize_row_error(v.error.detail));
-        fills.push_back(v.fills);
+        boxes.push_back(is_new && student.values.first_code ? encrypt_access_code(keys, upload.import_id,
+                                                                  student.line, *student.values.first_code)
+                                                            : std::string());
+        locales.push_back(student.values.locale);
+        outcomes.emplace_back(base::name_of(plan.outcome));
+        columns.push_back(plan.error.column);
+        reasons.push_back(plan.error.reason);
+        phones.push_back(student.values.phone.value_or(""));
+        text.push_back(serialize_row_error(plan.error.detail));
+        fills.push_back(plan.fills);
     }
-    const auto separator = i.table.separator == 0 ? std::string() : std::string(1, i.table.separator);
-    tx.exec(insert_import, i.import_id, i.user_id, i.file_name, i.table.unused, i.table.encoding, separator,
-        i.course_id, i.table.used_headings, i.table.used_fields);
-    tx.exec(insert_rows, i.import_id, lines, emails, first_names, last_names, stepik_ids,
+    const auto separator =
+        upload.table.separator == 0 ? std::string() : std::string(1, upload.table.separator);
+    tx.exec(insert_import, upload.import_id, upload.user_id, upload.file_name, upload.table.unused,
+        upload.table.encoding, separator, upload.course_id, upload.table.used_headings,
+        upload.table.used_fields);
+    tx.exec(insert_rows, upload.import_id, lines, emails, first_names, last_names, stepik_ids,
         db::bytea_array_param(boxes), locales, outcomes, columns, reasons, phones, text, fills);
-    if (!i.legacy_rows.empty())
-        save_legacy_rows(tx, others, i, rows);
-    tx.exec(delete_left, i.user_id, max_import_previews);
+    if (!upload.legacy_rows.empty())
+        save_legacy_rows(tx, others, upload, rows);
+    tx.exec(delete_left, upload.user_id, max_import_previews);
     write_audit(tx, by, "import.upload",
-        audit_user_name(i.user_id) + "/import/" + base::to_string(i.import_id), nullptr,
-        {{"file", i.file_name}, {"rows", lines.size()}});
+        audit_user_name(upload.user_id) + "/import/" + base::to_string(upload.import_id), nullptr,
+        {{"file", upload.file_name}, {"rows", lines.size()}});
 }
 
 std::optional<import_view> find_import(
@@ -454,17 +462,17 @@ std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyrin
     const base::uuid& import_id, const import_row_filter& filter, int after, int limit)
 {
     std::vector<import_row> out;
-    for (const auto& r : tx.exec(select_import_rows, import_id, filter.outcome, after, limit,
+    for (const auto& row : tx.exec(select_import_rows, import_id, filter.outcome, after, limit,
              filter.is_unlinked, filter.has_warnings_first))
     {
-        auto one = db::read<import_row>(r);
+        auto one = db::read<import_row>(row);
         // In the list of unlinked students, the state of the link matters more than what was left out.
-        if (auto column = db::get<std::string>(r, "error_column"); !column.empty() && !filter.is_unlinked)
-            one.error = row_error{std::move(column), db::get<std::string>(r, "error_reason"),
-                deserialize_row_error(db::get_optional<std::string>(r, "error_message"))};
-        if (one.outcome == import_outcome::created && !r["code_ciphertext"].is_null())
+        if (auto column = db::get<std::string>(row, "error_column"); !column.empty() && !filter.is_unlinked)
+            one.error = row_error{std::move(column), db::get<std::string>(row, "error_reason"),
+                deserialize_row_error(db::get_optional<std::string>(row, "error_message"))};
+        if (one.outcome == import_outcome::created && !row["code_ciphertext"].is_null())
             one.generated_code =
-                decrypt_access_code(keys, import_id, one.line, db::get_bytes(r, "code_ciphertext"));
+                decrypt_access_code(keys, import_id, one.line, db::get_bytes(row, "code_ciphertext"));
         out.push_back(std::move(one));
     }
     return out;

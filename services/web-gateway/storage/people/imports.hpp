@@ -99,7 +99,7 @@ constexpr std::string_view api_name(stepik_link_status status)
 // Stores the table with the expected outcome of each row. It changes no account.
 // Only the newest few of a person's unstarted imports are kept. Writes an audit row.
 void save_import_preview(
-    db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i);
+    db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& upload);
 inline constexpr int max_import_previews = 5;
 
 struct import_view

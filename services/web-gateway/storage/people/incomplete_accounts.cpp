@@ -30,37 +30,37 @@ std::map<std::string, incomplete_account> find_accounts_by_emails(db::transactio
 {
     std::map<std::string, incomplete_account> out;
     const auto scope = scope_of(by);
-    for (const auto& r :
+    for (const auto& row :
         tx.exec(select_accounts, scope.everybody, scope.courses, scope.creator, emails, with_all_created))
     {
         incomplete_account one;
-        one.who.id = db::get<base::uuid>(r, "id");
-        one.who.email = db::get<std::string>(r, "email");
-        one.who.first_name = db::get<std::string>(r, "first_name");
-        one.who.last_name = db::get<std::string>(r, "last_name");
-        one.who.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-        one.who.phone = db::get_optional<std::string>(r, "phone");
-        const bool is_staff = db::get<bool>(r, "is_staff");
-        const auto created_by = db::get<std::string>(r, "created_by");
+        one.who.id = db::get<base::uuid>(row, "id");
+        one.who.email = db::get<std::string>(row, "email");
+        one.who.first_name = db::get<std::string>(row, "first_name");
+        one.who.last_name = db::get<std::string>(row, "last_name");
+        one.who.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
+        one.who.phone = db::get_optional<std::string>(row, "phone");
+        const bool is_staff = db::get<bool>(row, "is_staff");
+        const auto created_by = db::get<std::string>(row, "created_by");
         one.can_edit_names = by.may_change_account(is_staff, created_by);
         one.can_edit_sign_in =
-            by.may_edit_sign_in_methods(is_staff, created_by, db::get<bool>(r, "has_come_in"));
+            by.may_edit_sign_in_methods(is_staff, created_by, db::get<bool>(row, "has_come_in"));
         auto email = one.who.email;
         out.emplace(std::move(email), std::move(one));
     }
     return out;
 }
 
-user_changes missing_field_updates(const incomplete_account& a, const new_user& params)
+user_changes missing_field_updates(const incomplete_account& account, const new_user& params)
 {
     user_changes out;
-    if (a.can_edit_names && a.who.first_name.empty() && !params.first_name.empty())
+    if (account.can_edit_names && account.who.first_name.empty() && !params.first_name.empty())
         out.first_name = params.first_name;
-    if (a.can_edit_names && a.who.last_name.empty() && !params.last_name.empty())
+    if (account.can_edit_names && account.who.last_name.empty() && !params.last_name.empty())
         out.last_name = params.last_name;
-    if (a.can_edit_sign_in && !a.who.stepik_user_id && params.stepik_user_id)
+    if (account.can_edit_sign_in && !account.who.stepik_user_id && params.stepik_user_id)
         out.stepik_user_id.emplace(params.stepik_user_id);
-    if (a.can_edit_sign_in && !a.who.phone && params.phone)
+    if (account.can_edit_sign_in && !account.who.phone && params.phone)
         out.phone.emplace(params.phone);
     return out;
 }
@@ -83,10 +83,10 @@ staff_member load_importer(db::transaction& tx, const base::uuid& user_id)
 {
     std::set<std::string> roles;
     std::set<std::int64_t> courses;
-    for (const auto& r : roles_of(tx, user_id)) {
-        roles.insert(r.role);
-        if (r.course_id)
-            courses.insert(*r.course_id);
+    for (const auto& assignment : roles_of(tx, user_id)) {
+        roles.insert(assignment.role);
+        if (assignment.course_id)
+            courses.insert(*assignment.course_id);
     }
     return {rights_of(roles, courses), audit_user_name(user_id), user_id, true};
 }

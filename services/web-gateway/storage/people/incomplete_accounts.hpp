@@ -26,7 +26,7 @@ struct incomplete_account
 std::map<std::string, incomplete_account> find_accounts_by_emails(db::transaction& tx, const staff_member& by,
     const std::vector<std::string>& emails, bool with_all_created);
 
-user_changes missing_field_updates(const incomplete_account& a, const new_user& params);
+user_changes missing_field_updates(const incomplete_account& account, const new_user& params);
 std::vector<std::string> changed_field_names(const user_changes& changes);
 
 // The importer, with current permissions. Counts as an API key, so the sign-in methods of staff accounts stay

@@ -180,11 +180,13 @@ std::optional<progress_summary> read_progress_summary(const pqxx::row& row)
 void add_people_known_by_email(
     db::transaction& tx, const std::vector<base::uuid>& all, std::vector<student_list_item>& listed)
 {
-    for (const auto& r : tx.exec(select_listed_emails, all))
-        if (const std::optional id = db::get<base::uuid>(r, "id");
+    for (const auto& row : tx.exec(select_listed_emails, all))
+        if (const std::optional id = db::get<base::uuid>(row, "id");
             std::ranges::count(listed, id, &student_list_item::user_id) == 0)
-            listed.push_back(
-                {.user_id = id, .name = "", .email = db::get<std::string>(r, "email"), .is_contact = false});
+            listed.push_back({.user_id = id,
+                .name = "",
+                .email = db::get<std::string>(row, "email"),
+                .is_contact = false});
     std::ranges::sort(listed, [](const auto& a, const auto& b) { return *b.user_id < *a.user_id; });
 }
 
@@ -194,11 +196,11 @@ std::vector<student_list_item> list_students_without_account(db::transaction& tx
     const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit)
 {
     std::vector<student_list_item> out;
-    for (const auto& r : tx.exec(select_without_account, courses, after, limit)) {
-        student_list_item p;
-        p.stepik_user_id = db::get<std::int64_t>(r, "stepik_user_id");
-        p.progress = read_progress_summary(r);
-        out.push_back(std::move(p));
+    for (const auto& row : tx.exec(select_without_account, courses, after, limit)) {
+        student_list_item student;
+        student.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
+        student.progress = read_progress_summary(row);
+        out.push_back(std::move(student));
     }
     return out;
 }
@@ -228,20 +230,21 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
         pattern = filter.search;
     }
     std::vector<student_list_item> out;
-    for (const auto& r : tx.exec(select_people, scope.everybody, courses, scope.creator, pattern,
+    for (const auto& row : tx.exec(select_people, scope.everybody, courses, scope.creator, pattern,
              input::parse_stepik_id(filter.search, input::stepik_entity::user).value, filter.before,
              filter.among, filter.limit, scope.courses))
     {
-        auto p = db::read<student_list_item>(r);
-        p.user_id = db::get<base::uuid>(r, "id");
-        p.closed_courses = db::get<std::vector<std::int64_t>>(r, "closed_courses");
-        p.progress = read_progress_summary(r);
-        if (const auto title = db::get_optional<std::string>(r, "lesson_title"); p.progress && title) {
-            p.progress->stuck_at = *title;
-            p.progress->steps_passed = db::get<int>(r, "steps_passed");
-            p.progress->steps_total = db::get<int>(r, "steps_total");
+        auto student = db::read<student_list_item>(row);
+        student.user_id = db::get<base::uuid>(row, "id");
+        student.closed_courses = db::get<std::vector<std::int64_t>>(row, "closed_courses");
+        student.progress = read_progress_summary(row);
+        if (const auto title = db::get_optional<std::string>(row, "lesson_title"); student.progress && title)
+        {
+            student.progress->stuck_at = *title;
+            student.progress->steps_passed = db::get<int>(row, "steps_passed");
+            student.progress->steps_total = db::get<int>(row, "steps_total");
         }
-        out.push_back(std::move(p));
+        out.push_back(std::move(student));
     }
     if (filter.among && !pattern && out.size() < filter.among->size())
         add_people_known_by_email(tx, *filter.among, out);
@@ -273,10 +276,10 @@ segment_counts count_student_segments(db::transaction& tx, const std::vector<std
 stuck_students find_stuck_students(db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)
 {
     stuck_students out;
-    for (const auto& r : tx.exec(select_stuck, limit, courses)) {
-        out.people = db::get<int>(r, "people");
-        auto s = db::read<stuck_student>(r);
-        s.user_id = db::get<base::uuid>(r, "id");
+    for (const auto& row : tx.exec(select_stuck, limit, courses)) {
+        out.people = db::get<int>(row, "people");
+        auto s = db::read<stuck_student>(row);
+        s.user_id = db::get<base::uuid>(row, "id");
         out.last_seen.push_back(std::move(s));
     }
     return out;

@@ -141,11 +141,11 @@ std::vector<student_record> search_students(
     const auto named = filter.email ? find_user_by_email(tx, *filter.email, scope) : std::nullopt;
     if (filter.email && !named)
         return out;
-    for (const auto& r : tx.exec(select_matching, scope.everybody, scope.courses, scope.creator,
+    for (const auto& row : tx.exec(select_matching, scope.everybody, scope.courses, scope.creator,
              filter.search, input::parse_stepik_id(filter.search, input::stepik_entity::user).value,
              named ? std::optional(named->id) : std::nullopt, filter.stepik_user_id, filter.before,
              filter.limit))
-        out.push_back(read_student(r));
+        out.push_back(read_student(row));
     return out;
 }
 
@@ -188,11 +188,11 @@ std::vector<timeline_item> load_student_timeline(db::transaction& tx, const stud
     if (before)
         at = cursor.at;
     std::vector<timeline_item> out;
-    for (const auto& r :
+    for (const auto& row :
         tx.exec(select_timeline, scope.everybody, scope.courses, who.user.id, who.user.stepik_user_id, limit,
             at, cursor.by_somebody, cursor.id, scope.creator, who.is_own, with_messages))
     {
-        auto i = db::read<timeline_item>(r);
+        auto i = db::read<timeline_item>(row);
         if (i.lessons != 1)
             i.lesson_id.reset();
         out.push_back(std::move(i));

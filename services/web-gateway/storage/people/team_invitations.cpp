@@ -53,18 +53,18 @@ std::vector<team_invitation> read_team_invitations(
     db::transaction& tx, const std::string& token_hash, std::int64_t course_id)
 {
     std::vector<team_invitation> out;
-    for (const auto& r : tx.exec(select_team_invitations, db::bytea_param(token_hash), course_id)) {
+    for (const auto& row : tx.exec(select_team_invitations, db::bytea_param(token_hash), course_id)) {
         auto& one = out.emplace_back();
-        one.id = db::get<base::uuid>(r, "invitation_id");
-        one.course_id = db::get<std::int64_t>(r, "course_id");
-        one.permissions = permissions_from_names(db::get<std::vector<std::string>>(r, "permissions"));
-        one.expires_at = db::get<base::time_point>(r, "expires_at");
-        one.is_approved_by_owner = db::get<bool>(r, "is_approved_by_owner");
-        if (const auto user_id = db::get_optional<base::uuid>(r, "accepted_by"))
+        one.id = db::get<base::uuid>(row, "invitation_id");
+        one.course_id = db::get<std::int64_t>(row, "course_id");
+        one.permissions = permissions_from_names(db::get<std::vector<std::string>>(row, "permissions"));
+        one.expires_at = db::get<base::time_point>(row, "expires_at");
+        one.is_approved_by_owner = db::get<bool>(row, "is_approved_by_owner");
+        if (const auto user_id = db::get_optional<base::uuid>(row, "accepted_by"))
             one.accepted_by = team_applicant{*user_id,
-                name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),
-                db::get<std::string>(r, "verified_email"), db::get<std::string>(r, "telegram_username"),
-                db::get_optional<std::int64_t>(r, "stepik_user_id")};
+                name_or_email(db::get<std::string>(row, "name"), db::get<std::string>(row, "email")),
+                db::get<std::string>(row, "verified_email"), db::get<std::string>(row, "telegram_username"),
+                db::get_optional<std::int64_t>(row, "stepik_user_id")};
     }
     return out;
 }

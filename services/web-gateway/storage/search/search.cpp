@@ -83,10 +83,10 @@ constexpr db::statement select_subpages{
 
 template <class... More>
 pqxx::result exec_search(
-    db::transaction& tx, const db::statement& s, const search_request& request, const More&... more)
+    db::transaction& tx, const db::statement& statement, const search_request& request, const More&... more)
 {
     const auto& terms = request.terms;
-    return tx.exec(s, terms.wanted, terms.exact, terms.spelling, terms.prefix, terms.is_one_word,
+    return tx.exec(statement, terms.wanted, terms.exact, terms.spelling, terms.prefix, terms.is_one_word,
         request.allows_typos, more...);
 }
 

@@ -43,11 +43,12 @@ constexpr db::statement purge_expired_emails{"accounts.purge_expired_emails",
 
 } // namespace
 
-void save_email_sign_in(db::transaction& tx, const email_sign_in& s, const email_secrets& secrets)
+void save_email_sign_in(db::transaction& tx, const email_sign_in& attempt, const email_secrets& secrets)
 {
-    tx.exec(insert_email_sign_in, s.sign_in_id, s.email, s.next, db::bytea_param(secrets.link_hash),
-        db::bytea_param(secrets.code_hmac), db::bytea_param(secrets.browser_hash),
-        static_cast<int>(email_code_ttl.count()), static_cast<int>(mailed_link_ttl.count()));
+    tx.exec(insert_email_sign_in, attempt.sign_in_id, attempt.email, attempt.next,
+        db::bytea_param(secrets.link_hash), db::bytea_param(secrets.code_hmac),
+        db::bytea_param(secrets.browser_hash), static_cast<int>(email_code_ttl.count()),
+        static_cast<int>(mailed_link_ttl.count()));
 }
 
 std::optional<email_sign_in> find_email_sign_in_by_browser(
@@ -79,10 +80,10 @@ email_code_result verify_email_code(
             out.matching = db::read<email_sign_in>(r);
             return out;
         }
-    for (const auto& r : open) {
-        tx.exec(count_wrong_code, db::get<base::uuid>(r, "sign_in_id"));
+    for (const auto& row : open) {
+        tx.exec(count_wrong_code, db::get<base::uuid>(row, "sign_in_id"));
         out.may_try_again =
-            out.may_try_again || db::get<int>(r, "failed_attempts") + 1 < max_email_code_attempts;
+            out.may_try_again || db::get<int>(row, "failed_attempts") + 1 < max_email_code_attempts;
     }
     return out;
 }

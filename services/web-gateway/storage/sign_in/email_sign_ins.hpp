@@ -32,7 +32,7 @@ struct email_secrets
 };
 
 // The link lasts as long as every emailed link (one_time_sign_in_tokens.hpp).
-void save_email_sign_in(db::transaction& tx, const email_sign_in& s, const email_secrets& secrets);
+void save_email_sign_in(db::transaction& tx, const email_sign_in& attempt, const email_secrets& secrets);
 
 // Nothing if another browser asked for the email, or the email is used up or expired.
 std::optional<email_sign_in> find_email_sign_in_by_browser(

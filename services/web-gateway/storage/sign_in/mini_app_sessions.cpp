@@ -30,14 +30,15 @@ constexpr db::statement purge_old{"accounts.purge_old",
 } // namespace
 
 app_session_outcome start_app_session(
-    db::transaction& tx, const actor& by, const new_session& s, const std::string& proof_hash)
+    db::transaction& tx, const actor& by, const new_session& session, const std::string& proof_hash)
 {
-    const auto known = tx.exec(select_launch, db::bytea_param(proof_hash), s.user_id);
+    const auto known = tx.exec(select_launch, db::bytea_param(proof_hash), session.user_id);
     if (!known.empty())
         return db::get<bool>(known[0], "is_alive") ? app_session_outcome::resumed
                                                    : app_session_outcome::ended;
-    tx.exec(insert_launch, db::bytea_param(proof_hash), s.user_id, s.session_id, launch_retention.count());
-    start_session(tx, by, s);
+    tx.exec(insert_launch, db::bytea_param(proof_hash), session.user_id, session.session_id,
+        launch_retention.count());
+    start_session(tx, by, session);
     return app_session_outcome::started;
 }
 

@@ -16,11 +16,11 @@ enum class app_session_outcome
     ended,   // that session has ended, or was another person's: none starts
 };
 
-// `proof_hash` identifies the launch, 32 raw bytes; `s` has its user set. Concurrent calls for one launch
+// `proof_hash` identifies the launch, 32 raw bytes; `session` has its user set. Concurrent calls for one launch
 // start only one session, because the caller holds the person's lock (find_user_by_telegram_id in
 // storage/accounts/identities).
 app_session_outcome start_app_session(
-    db::transaction& tx, const actor& by, const new_session& s, const std::string& proof_hash);
+    db::transaction& tx, const actor& by, const new_session& session, const std::string& proof_hash);
 
 bool is_launch_known(db::transaction& tx, const std::string& proof_hash);
 

@@ -58,10 +58,11 @@ constexpr db::statement purge_old_consents{"accounts.purge_old_consents",
 
 } // namespace
 
-bool save_sign_in_attempt(db::transaction& tx, const sign_in_attempt& a)
+bool save_sign_in_attempt(db::transaction& tx, const sign_in_attempt& attempt)
 {
-    return tx.exec(insert_attempt, db::bytea_param(a.cookie_hash), std::string(name_of(a.provider)),
-                 a.session_id, a.next, static_cast<int>(attempt_ttl.count()), a.replaces)
+    return tx.exec(insert_attempt, db::bytea_param(attempt.cookie_hash),
+                 std::string(name_of(attempt.provider)), attempt.session_id, attempt.next,
+                 static_cast<int>(attempt_ttl.count()), attempt.replaces)
                .affected_rows() == 1;
 }
 
@@ -77,14 +78,15 @@ std::optional<sign_in_attempt> consume_sign_in_attempt(
     return out;
 }
 
-std::optional<base::time_point> save_sign_in_link(db::transaction& tx, const actor& by, const sign_in_link& l)
+std::optional<base::time_point> save_sign_in_link(
+    db::transaction& tx, const actor& by, const sign_in_link& link)
 {
-    const auto made = tx.exec(insert_sign_in_link, db::bytea_param(l.token_hash), l.user_id, l.signed_in_by,
-        static_cast<int>(l.ttl.count()), by.who);
+    const auto made = tx.exec(insert_sign_in_link, db::bytea_param(link.token_hash), link.user_id,
+        link.signed_in_by, static_cast<int>(link.ttl.count()), by.who);
     if (made.empty())
         return std::nullopt;
-    write_audit(tx, by, "sign_in_link.create", audit_user_name(l.user_id), nullptr,
-        {{"signs_in_by", l.signed_in_by}});
+    write_audit(tx, by, "sign_in_link.create", audit_user_name(link.user_id), nullptr,
+        {{"signs_in_by", link.signed_in_by}});
     return db::get<base::time_point>(made[0], "expires_at");
 }
 

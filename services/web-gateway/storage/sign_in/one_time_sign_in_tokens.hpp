@@ -31,7 +31,7 @@ struct sign_in_attempt
     bool is_late = false; // set by consume_sign_in_attempt: the attempt has expired
 };
 // False if the session has ended meanwhile; then nothing is stored.
-bool save_sign_in_attempt(db::transaction& tx, const sign_in_attempt& a);
+bool save_sign_in_attempt(db::transaction& tx, const sign_in_attempt& attempt);
 
 // Consumes the attempt. Nothing if it is unknown, already taken, or for another provider.
 std::optional<sign_in_attempt> consume_sign_in_attempt(
@@ -47,7 +47,7 @@ struct sign_in_link
 };
 // Also writes the audit row. Returns the link's expiry; nothing if the user was deleted.
 std::optional<base::time_point> save_sign_in_link(
-    db::transaction& tx, const actor& by, const sign_in_link& l);
+    db::transaction& tx, const actor& by, const sign_in_link& link);
 
 // Publishes that staff made a link, so that the bot notifies the person.
 void publish_sign_in_link_issued(db::transaction& tx, const actor& by, const base::uuid& user_id);

@@ -24,10 +24,10 @@ std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& p
     if (rows.empty())
         return std::nullopt;
     offer_on_sale out{db::get<std::string>(rows[0], "title")};
-    for (const auto& r : rows)
-        if (const auto currency = db::get_optional<std::string>(r, "currency")) {
-            out.prices[*currency] = db::get<std::int64_t>(r, "amount");
-            if (const auto term = db::get_optional<std::string>(r, "renewal_term"))
+    for (const auto& row : rows)
+        if (const auto currency = db::get_optional<std::string>(row, "currency")) {
+            out.prices[*currency] = db::get<std::int64_t>(row, "amount");
+            if (const auto term = db::get_optional<std::string>(row, "renewal_term"))
                 out.renewal_terms[*currency] = *term;
         }
     return out;

@@ -49,19 +49,19 @@ sign_in_state load_sign_in_state(db::transaction& tx, const attempt_keys& keys, 
 {
     // Take the lock in its own statement, so that the read below sees what earlier lock holders committed.
     tx.exec(lock_account, account_locks, advisory_lock_key(keys.account));
-    const auto r = tx.exec(select_state, db::bytea_param(keys.account), email, failure_window.count(),
+    const auto row = tx.exec(select_state, db::bytea_param(keys.account), email, failure_window.count(),
         max_failures_per_account, user_id, max_emails_per_account, db::bytea_param(keys.source))[0];
     sign_in_state out;
-    out.now = db::get<base::time_point>(r, "now");
-    out.failures.of_account = db::get<int>(r, "of_account");
-    out.failures.account_blocked_by = db::get_optional<base::time_point>(r, "account_oldest");
+    out.now = db::get<base::time_point>(row, "now");
+    out.failures.of_account = db::get<int>(row, "of_account");
+    out.failures.account_blocked_by = db::get_optional<base::time_point>(row, "account_oldest");
     if (!keys.source.empty())
-        out.failures.of_source = db::get<int>(r, "of_source");
-    out.user_id = db::get_optional<base::uuid>(r, "id");
-    if (!r["first_code"].is_null())
-        out.access_code = db::get_bytes(r, "first_code");
+        out.failures.of_source = db::get<int>(row, "of_source");
+    out.user_id = db::get_optional<base::uuid>(row, "id");
+    if (!row["first_code"].is_null())
+        out.access_code = db::get_bytes(row, "first_code");
     const auto note = [&](identity_provider provider, const char* column) {
-        if (db::get_optional<bool>(r, column).value_or(false))
+        if (db::get_optional<bool>(row, column).value_or(false))
             out.linked.insert(provider);
     };
     note(identity_provider::google, "by_google");

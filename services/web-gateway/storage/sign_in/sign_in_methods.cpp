@@ -23,15 +23,15 @@ constexpr db::statement select_times{"accounts.select_times", R"(
           or w.method = 'telegram' and a.after->>'signed_in_by' in ('bot_link', 'mini_app'))) as last_used
     from unnest(array['password', 'google', 'telegram', 'stepik']) as w (method))"};
 
-sign_in_method method_from_api_key(const listed_api_key& k, base::time_point now)
+sign_in_method method_from_api_key(const listed_api_key& key, base::time_point now)
 {
     sign_in_method out;
-    out.name = "key-" + base::to_string(k.key_id);
-    out.title = k.name;
-    out.display_name = k.hint + "…";
-    out.since = k.created_at;
-    out.last_used = k.last_used_at;
-    out.is_new = now - k.created_at < new_method_window;
+    out.name = "key-" + base::to_string(key.key_id);
+    out.title = key.name;
+    out.display_name = key.hint + "…";
+    out.since = key.created_at;
+    out.last_used = key.last_used_at;
+    out.is_new = now - key.created_at < new_method_window;
     return out;
 }
 
@@ -43,23 +43,23 @@ std::vector<sign_in_method> list_sign_in_methods(db::transaction& tx, const base
     const bool has_password = password_hash_of(tx, user_id).has_value();
     const auto linked = list_verified_identities(tx, user_id);
     base::time_point now;
-    for (const auto& r : tx.exec(select_times, audit_user_name(user_id))) {
-        sign_in_method w;
-        w.name = db::get<std::string>(r, "method");
-        now = db::get<base::time_point>(r, "now");
-        if (const auto provider = parse_provider(w.name)) {
+    for (const auto& row : tx.exec(select_times, audit_user_name(user_id))) {
+        sign_in_method method;
+        method.name = db::get<std::string>(row, "method");
+        now = db::get<base::time_point>(row, "now");
+        if (const auto provider = parse_provider(method.name)) {
             const auto at = linked.find(*provider);
             if (at == linked.end())
                 continue;
-            w.title = title_of(*provider);
-            w.display_name = at->second;
+            method.title = title_of(*provider);
+            method.display_name = at->second;
         }
         else if (!has_password)
             continue;
-        w.since = db::get_optional<base::time_point>(r, "since");
-        w.last_used = db::get_optional<base::time_point>(r, "last_used");
-        w.is_new = w.since && now - *w.since < new_method_window;
-        out.push_back(std::move(w));
+        method.since = db::get_optional<base::time_point>(row, "since");
+        method.last_used = db::get_optional<base::time_point>(row, "last_used");
+        method.is_new = method.since && now - *method.since < new_method_window;
+        out.push_back(std::move(method));
     }
     for (const auto& k : list_api_keys(tx, user_id))
         if (!k.expired)

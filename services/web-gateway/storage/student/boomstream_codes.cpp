@@ -32,24 +32,24 @@ std::map<int, base::secret> load_boomstream_codes(db::transaction& tx, const bas
 {
     std::vector<std::int64_t> parts;
     std::vector<std::string> subscriptions, videos;
-    for (const auto& m : trail.media) {
-        if (watchable_part(trail, m.part) == nullptr)
+    for (const auto& video : trail.media) {
+        if (watchable_part(trail, video.part) == nullptr)
             continue;
-        parts.push_back(m.part);
-        subscriptions.push_back(courses::subscription_of(trail, m).value_or(""));
+        parts.push_back(video.part);
+        subscriptions.push_back(courses::subscription_of(trail, video).value_or(""));
         videos.push_back(
-            courses::playing_grant(trail, m)->has_group_code ? "" : courses::playing_video(trail, m));
+            courses::playing_grant(trail, video)->has_group_code ? "" : courses::playing_video(trail, video));
     }
     if (parts.empty())
         return {};
     std::map<int, base::secret> out;
-    for (const auto& r : tx.exec(select_boomstream_codes, user_id, parts, subscriptions, videos)) {
-        const auto buyer = db::get<base::uuid>(r, "buyer_id");
-        const auto row = base::to_string(buyer);
-        auto code =
-            keys.decrypt({"access.buyers", "hash_ciphertext", row}, db::get_bytes(r, "hash_ciphertext"));
+    for (const auto& row : tx.exec(select_boomstream_codes, user_id, parts, subscriptions, videos)) {
+        const auto buyer = db::get<base::uuid>(row, "buyer_id");
+        const auto row_key = base::to_string(buyer);
+        auto code = keys.decrypt(
+            {"access.buyers", "hash_ciphertext", row_key}, db::get_bytes(row, "hash_ciphertext"));
         if (code.has_value())
-            out.emplace(db::get<int>(r, "part"), std::move(*code));
+            out.emplace(db::get<int>(row, "part"), std::move(*code));
         else
             log::error("could not decrypt a Boomstream access code with SECRET_KEY", {{"buyer_id", buyer}});
     }

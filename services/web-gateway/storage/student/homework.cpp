@@ -21,15 +21,15 @@ lesson_homework homework_of(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
 {
     lesson_homework out;
-    for (const auto& r : tx.exec(select_lesson_homework, user_id, course_id, lesson_id))
-        if (r["number"].is_null())
-            out.packages.push_back({db::get<std::string>(r, "title"), db::get<std::string>(r, "path"),
-                db::get<bool>(r, "is_used_today")});
+    for (const auto& row : tx.exec(select_lesson_homework, user_id, course_id, lesson_id))
+        if (row["number"].is_null())
+            out.packages.push_back({db::get<std::string>(row, "title"), db::get<std::string>(row, "path"),
+                db::get<bool>(row, "is_used_today")});
         else
-            out.tasks.push_back({db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "title"),
-                db::get<task_state>(r, "state"), db::get<std::string>(r, "answer"),
-                db::get<base::time_point>(r, "updated_at"), db::get<std::string>(r, "path"),
-                db::get<std::string>(r, "reply_path")});
+            out.tasks.push_back({db::get<std::int64_t>(row, "number"), db::get<std::string>(row, "title"),
+                db::get<task_state>(row, "state"), db::get<std::string>(row, "answer"),
+                db::get<base::time_point>(row, "updated_at"), db::get<std::string>(row, "path"),
+                db::get<std::string>(row, "reply_path")});
     return out;
 }
 

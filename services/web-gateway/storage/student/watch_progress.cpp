@@ -73,18 +73,18 @@ void save_watched_parts(db::transaction& tx, const std::map<part_key, known_part
     std::vector<base::uuid> users;
     std::vector<std::int64_t> courses, lessons, numbers, positions, lengths, played;
     std::vector<bool> ended;
-    for (const auto& [key, p] : parts) {
-        if (!p.is_new)
+    for (const auto& [key, progress] : parts) {
+        if (!progress.is_new)
             continue;
         const auto& [user, course, lesson, part] = key;
         users.push_back(user);
         courses.push_back(course);
         lessons.push_back(lesson);
         numbers.push_back(part);
-        positions.push_back(p.now.position);
-        lengths.push_back(p.now.length);
-        played.push_back(p.now.played - p.played_before);
-        ended.push_back(p.now.to_the_end);
+        positions.push_back(progress.now.position);
+        lengths.push_back(progress.now.length);
+        played.push_back(progress.now.played - progress.played_before);
+        ended.push_back(progress.now.to_the_end);
     }
     if (!users.empty())
         tx.exec(upsert_watching, users, courses, lessons, numbers, positions, lengths, played, ended);
@@ -100,35 +100,35 @@ void record_heartbeats(
         hashes.push_back(b->id_hash);
     std::map<std::string, known_player> players; // by hash
     std::map<part_key, known_part> parts;
-    for (const auto& r : tx.exec(select_players, db::bytea_array_param(hashes))) {
-        known_player p;
-        p.link_id = db::get<base::uuid>(r, "link_id");
-        p.key = {db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id"),
-            db::get<std::int64_t>(r, "lesson_id"), db::get<int>(r, "part")};
-        p.boom_media = db::get<std::string>(r, "boom_media");
-        p.playback.counted = db::get<int>(r, "counted");
-        p.playback.elapsed = db::get<int>(r, "lasts");
-        auto& part = parts[p.key];
-        part.now.played = part.played_before = db::get<int>(r, "played_seconds");
-        part.now.position = db::get<int>(r, "position");
-        part.now.length = db::get<int>(r, "length");
-        part.now.to_the_end = db::get<bool>(r, "to_the_end");
-        players.emplace(db::get_bytes(r, "id_hash"), p);
+    for (const auto& row : tx.exec(select_players, db::bytea_array_param(hashes))) {
+        known_player player;
+        player.link_id = db::get<base::uuid>(row, "link_id");
+        player.key = {db::get<base::uuid>(row, "user_id"), db::get<std::int64_t>(row, "course_id"),
+            db::get<std::int64_t>(row, "lesson_id"), db::get<int>(row, "part")};
+        player.boom_media = db::get<std::string>(row, "boom_media");
+        player.playback.counted = db::get<int>(row, "counted");
+        player.playback.elapsed = db::get<int>(row, "lasts");
+        auto& part = parts[player.key];
+        part.now.played = part.played_before = db::get<int>(row, "played_seconds");
+        part.now.position = db::get<int>(row, "position");
+        part.now.length = db::get<int>(row, "length");
+        part.now.to_the_end = db::get<bool>(row, "to_the_end");
+        players.emplace(db::get_bytes(row, "id_hash"), player);
     }
     std::vector<base::uuid> links;
     std::vector<std::int64_t> counted;
     std::set<std::pair<std::int64_t, std::string>> started_videos; // by course
-    for (auto* b : all) {
-        const auto found = players.find(b->id_hash);
-        b->is_known = found != players.end();
-        if (!b->is_known)
+    for (auto* batch : all) {
+        const auto found = players.find(batch->id_hash);
+        batch->is_known = found != players.end();
+        if (!batch->is_known)
             continue;
         auto& part = parts.at(found->second.key);
-        b->resume_at = resume_position(part.now, b->beat.length);
+        batch->resume_at = resume_position(part.now, batch->beat.length);
         const bool is_first_playback = found->second.playback.counted == 0;
         auto watched = part.now;
         auto playback = found->second.playback;
-        if (!apply_heartbeat(watched, playback, b->beat))
+        if (!apply_heartbeat(watched, playback, batch->beat))
             continue;
         const bool is_evidence = is_first_playback || watched.to_the_end != part.now.to_the_end;
         if (is_evidence && !is_unlocked(tx, found->second.key))

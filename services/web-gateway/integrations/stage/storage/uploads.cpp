@@ -51,14 +51,15 @@ std::optional<recording_upload> recording_to_upload(
         tx.exec(select_recording_to_upload, course_id, show_id, lesson_id));
 }
 
-void request_upload(db::transaction& tx, const site::actor& by, const recording_upload& u,
+void request_upload(db::transaction& tx, const site::actor& by, const recording_upload& upload,
     const std::optional<std::string>& upload_url)
 {
-    if (tx.exec(upsert_upload, u.show_id, u.course_id, u.lesson_id, u.title, u.file_title, upload_url)
+    if (tx.exec(upsert_upload, upload.show_id, upload.course_id, upload.lesson_id, upload.title,
+              upload.file_title, upload_url)
             .affected_rows() > 0)
         write_audit(tx, by, "media.upload",
-            "course/" + std::to_string(u.course_id) + "/lesson/" + std::to_string(u.lesson_id), nullptr,
-            {{"title", u.title}});
+            "course/" + std::to_string(upload.course_id) + "/lesson/" + std::to_string(upload.lesson_id),
+            nullptr, {{"title", upload.title}});
 }
 
 std::optional<recording_upload> claim_sent_upload(db::transaction& tx)
@@ -66,10 +67,10 @@ std::optional<recording_upload> claim_sent_upload(db::transaction& tx)
     return db::read_first<recording_upload>(tx.exec(update_upload_taken));
 }
 
-bool finish_upload(db::transaction& tx, const recording_upload& u, upload_state state,
+bool finish_upload(db::transaction& tx, const recording_upload& upload, upload_state state,
     const std::optional<std::string>& boom_media)
 {
-    return tx.exec(update_upload_settled, u.show_id, state, boom_media).affected_rows() > 0;
+    return tx.exec(update_upload_settled, upload.show_id, state, boom_media).affected_rows() > 0;
 }
 
 } // namespace coursegate::web_gateway

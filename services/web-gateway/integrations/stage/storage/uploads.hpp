@@ -30,7 +30,7 @@ std::optional<recording_upload> recording_to_upload(
     db::transaction& tx, std::int64_t course_id, const base::uuid& show_id, std::int64_t lesson_id);
 
 // Changes nothing while another upload of the show waits. Without `upload_url` no file is sent.
-void request_upload(db::transaction& tx, const site::actor& by, const recording_upload& u,
+void request_upload(db::transaction& tx, const site::actor& by, const recording_upload& upload,
     const std::optional<std::string>& upload_url);
 
 // An upload that stage has ended; it is due again after 30 seconds.
@@ -40,7 +40,7 @@ std::optional<recording_upload> claim_sent_upload(db::transaction& tx);
 BOOST_DEFINE_ENUM_CLASS(upload_state, waiting, done, not_arrived, not_processed, not_attached)
 
 // False: another instance has settled the upload.
-bool finish_upload(db::transaction& tx, const recording_upload& u, upload_state state,
+bool finish_upload(db::transaction& tx, const recording_upload& upload, upload_state state,
     const std::optional<std::string>& boom_media);
 
 extern const db::due_condition upload_check_is_due;
