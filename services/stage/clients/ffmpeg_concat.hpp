@@ -1,5 +1,8 @@
 // Concatenates the segments of a stream with ffmpeg into one fragmented MP4 and an HLS playlist of its byte ranges.
 // The MP4 is both what the player reads and what the author downloads.
+//
+// ffmpeg's `concat` fails on truncated parts and on differing stream order, so each part is remuxed to MPEG-TS first.
+// Concatenation therefore needs twice the parts' size on disk.
 #pragma once
 
 #include "domain/recording/flv_summary.hpp"

@@ -1,4 +1,8 @@
 // The viewer's page /live/{id}, the list /live, and the notification that a stream has begun.
+//
+// After a break the origin may restart its playlist, which hls.js does not always survive. So a stall of two seconds
+// starts a new player. iPhones use their own player, some seconds further behind, as does every browser if the build
+// could not fetch hls.js.
 #pragma once
 
 #include "domain/streams/stream.hpp"

@@ -1,4 +1,7 @@
 // Stream analytics: viewers by minute, offers, revenue and the viewer list.
+//
+// They are computed on each request, so a refund lowers the minute of its order. A recording's minutes are estimated
+// from the player's requests.
 #pragma once
 
 #include "domain/streams/stream.hpp"

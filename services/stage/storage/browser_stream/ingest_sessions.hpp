@@ -1,4 +1,11 @@
 // Ingest sessions and their video chunks, passed from the instance that a browser reaches to the one that runs ffmpeg.
+//
+// Any instance may receive a chunk, so chunks pass through an unlogged table. A recorder's output cannot be read from
+// the middle, so after five seconds of retries the page starts a new session, and the recording lacks those seconds.
+// A slow uplink halves the bitrate, from 2 down to 0.25 Mbit/s.
+//
+// Two senders would displace each other endlessly, so a page takes the stream from another sender only by the
+// author's button.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

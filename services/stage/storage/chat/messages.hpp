@@ -1,4 +1,7 @@
 // Writes and reads the messages and reactions of a stream's chat. The rules are in 030_chat.sql.
+//
+// An edge's long poll closes a batch by one conditional update. So nothing runs while nobody watches, and a killed
+// instance leaves no lease.
 #pragma once
 
 #include "coursegate/base/money.hpp"

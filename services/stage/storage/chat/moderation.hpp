@@ -1,4 +1,6 @@
 // Chat participants and moderation. Each change is audited.
+//
+// The viewer may have paid for the video, so a ban applies only to the course's chats.
 #pragma once
 
 #include "domain/streams/stream.hpp"

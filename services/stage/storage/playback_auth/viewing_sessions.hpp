@@ -1,4 +1,7 @@
 // Who may watch a stream, and the viewing sessions that hold the tokens. 020_viewing_sessions.sql has the rules.
+//
+// Ending a token when a second client appears would let a stranger interrupt the viewer. So a token belongs to its
+// first client. Without JavaScript, a change of network needs a reload.
 #pragma once
 
 #include "domain/streams/stream.hpp"

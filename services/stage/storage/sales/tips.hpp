@@ -1,4 +1,7 @@
 // Tips. billing sells a pay-what-you-want item for each show, and this code adds the chat message.
+//
+// Tips are ordinary orders. They bypass slow mode, but a banned viewer's text is not shown. Once they are in the
+// chat, only the seller can start a refund.
 #pragma once
 
 #include "domain/streams/stream.hpp"

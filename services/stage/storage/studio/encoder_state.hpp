@@ -1,5 +1,8 @@
 // Encoder reports from the origin, and the resulting stream states. The rules are in 010_streams.sql. Every function
 // is idempotent and safe to run in several instances.
+//
+// Callbacks get lost, and a killed nginx sends none. So stage compares its state with the origin's /stat every two
+// seconds, and drops connections that it has not admitted.
 #pragma once
 
 #include "domain/streams/stream.hpp"

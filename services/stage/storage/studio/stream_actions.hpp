@@ -1,4 +1,7 @@
 // The author's actions on a stream, and its status for the studio.
+//
+// OBS reconnects by itself, so cutting off an encoder changes the key. The key is an HMAC of a salt, so a database
+// dump does not contain it.
 #pragma once
 
 #include "domain/streams/stream.hpp"
