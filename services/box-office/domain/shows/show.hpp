@@ -1,4 +1,7 @@
 // A show and its ticket types. The interface calls a show an "event".
+//
+// Sales stop at the announced end, but a stream may run over. Students and season pass holders need a pass for a
+// seat, or for an online show with limited capacity.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

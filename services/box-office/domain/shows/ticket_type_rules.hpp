@@ -1,4 +1,7 @@
 // These rules govern a show's ticket types. Each function throws request_error for the first rule that is broken.
+//
+// An order may be in progress, so a ticket type of a published show is never deleted. Once it is sold or held, its
+// stream and recording rights can only grow, and it neither gains nor loses a seat.
 #pragma once
 
 #include "domain/shows/show_input.hpp"

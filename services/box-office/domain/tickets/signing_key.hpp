@@ -1,5 +1,7 @@
 // Generates and uses the numbered keys that sign tickets. Anybody with a private key can make tickets, so private
 // keys leave this file only encrypted.
+//
+// An offline scanner does not know a newer key, so a ticket keeps the key that signed it.
 #pragma once
 
 #include "domain/tickets/ticket.hpp"

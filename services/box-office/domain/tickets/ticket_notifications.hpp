@@ -1,4 +1,7 @@
 // Builds the notifications about tickets. The caller adds any QR codes.
+//
+// Codes sent by Telegram are stored in the outbox and the bot's ledger; the event log and the list of dead letters
+// omit them.
 #pragma once
 
 #include "domain/shows/show.hpp"

@@ -1,4 +1,6 @@
 // The raw values of the show form, and conversions between them and a stored show.
+//
+// The form rejects a time that daylight saving skips, and asks about one that occurs twice.
 #pragma once
 
 #include "storage/shows/show_editing.hpp"

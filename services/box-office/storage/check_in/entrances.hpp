@@ -1,4 +1,10 @@
 // Entrances (tickets.entrances): their scanner links, and the check-in report.
+//
+// A link works from 24 hours before the show until 6 hours after its end, and accepts queued scans for another week.
+// A revoked link accepts nothing, not even queued scans.
+//
+// A link ends when somebody who created or saw it loses the permission `sales` or signs out everywhere. It shows
+// names only while all of them have the permission `students`, and still scans without names.
 #pragma once
 
 #include "domain/check_in/entrance.hpp"

@@ -1,4 +1,13 @@
 // Scanner sync: the offline ticket list that devices download, and the scans that they upload (tickets.scans).
+//
+// A queue cannot wait for the network, so the phone shows its verdict at once. The server may overrule an admission
+// for 1.5 seconds; later objections appear in the report. A scanner undoes only its own manual check-ins, so it
+// cannot make a scanned ticket unused.
+//
+// A ticket admits once on each day of a show, by the venue's time zone. A night that ends by 08:00 is no new day.
+//
+// Phones fetch the whole list every 10 seconds, or 30 above 1,000 tickets. Many phones share an IP address, so the
+// scanner's routes are for `providers` and have no rate limit. Only genuine codes and manual check-ins are stored.
 #pragma once
 
 #include "storage/check_in/entrances.hpp"
@@ -11,7 +20,7 @@ namespace coursegate::box_office {
 
 inline constexpr std::size_t max_scans_per_batch = 200; // they fit into a body of 64 KB
 
-// All that a device needs to validate codes offline, as JSON; README.md has its shape.
+// All that a device needs to validate codes offline, as JSON; docs/reference/box-office.md has its shape.
 std::string offline_ticket_list_json(db::transaction& tx, const entrance& entrance);
 
 struct ticket_match

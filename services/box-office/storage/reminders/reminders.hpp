@@ -3,6 +3,9 @@
 // A reminder's row and its notification commit together. After a crash before COMMIT the next round finds the reminder
 // due again; after COMMIT the outbox delivers the notification. Of several instances, the one that inserts the row
 // sends it.
+//
+// A reminder that waited in telegram-bot could arrive after a cancellation. So box-office waits out quiet hours
+// itself, and a reminder expires after an hour.
 #pragma once
 
 #include "coursegate/async/task.hpp"

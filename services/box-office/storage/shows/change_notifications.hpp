@@ -1,4 +1,7 @@
 // Notifies attendees and other daemons that a show has changed.
+//
+// These notifications have no daily limit, so a show allows 20 changes that notify people. A cancellation, and a
+// change within a day of the start, are urgent.
 #pragma once
 
 #include "domain/shows/show.hpp"

@@ -2,6 +2,8 @@
 //
 // Each function is part of one transaction with its notifications: a crash before COMMIT leaves nothing. Functions
 // that take a `ticket` need the one from lock_own_ticket(), and throw request_error (conflict) with the reason.
+//
+// Asking for an email address would reveal who has an account, so a link goes to the first person who accepts it.
 #pragma once
 
 #include "storage/tickets/tickets.hpp"
