@@ -84,12 +84,12 @@ struct notification_sender::impl
         : ctx(context), has_mail(mail_settings.has_value()),
           emails(ex, context.db, std::move(mail_settings), email_queue_hooks(context)), loops(ex)
     {
-        const auto& notify_loop = loops.add("telling", [this] { return notify_due_students(); });
+        const auto& notify_loop = loops.add("notify", [this] { return notify_due_students(); });
         ctx.db.on_commit(unlocks_topic, notify_loop.waker());
         ctx.db.wake_when(subscriber_is_scheduled, notify_loop.waker());
-        const auto& outcome_loop = loops.add("answers", [this] { return collect_outcomes(); });
+        const auto& outcome_loop = loops.add("outcomes", [this] { return collect_outcomes(); });
         ctx.db.wake_when(notification_awaits_outcome, outcome_loop.waker());
-        loops.add("closings", [this] { return check_expiring_access(); });
+        loops.add("expiry reminders", [this] { return check_expiring_access(); });
         loops.add("pending notifications", [this] { return update_metrics(); });
     }
 
