@@ -2,7 +2,7 @@
 // people saw a post.
 //
 // Interval and test are exact and hold under repeated checks ("anytime-valid"): an author who looks daily and stops at
-// the first verdict is still misled in at most 5 % of posts. The service's README describes the method.
+// the first verdict is still misled in at most 5 % of posts. docs/reference/posts.md describes the method.
 #pragma once
 
 #include <cstdint>
