@@ -13,12 +13,12 @@ namespace {
 // Boomstream keeps whole seconds, and a date without time is widened to the end of its day.
 constexpr std::chrono::minutes expiry_tolerance{1};
 
-finding make_finding(finding_kind kind, const local_buyer& b, std::string detail, bool can_repair)
+finding make_finding(finding_kind kind, const local_buyer& buyer, std::string detail, bool can_repair)
 {
     finding out;
     out.kind = kind;
-    out.buyer_id = b.buyer_id;
-    out.user_id = b.user_id;
+    out.buyer_id = buyer.buyer_id;
+    out.user_id = buyer.user_id;
     out.detail = std::move(detail);
     out.can_repair = can_repair;
     return out;
@@ -37,32 +37,32 @@ std::vector<finding> compare_buyers(
     std::vector<finding> out;
     std::unordered_map<std::string, int> there;
     there.reserve(theirs.size());
-    for (const auto& t : theirs) {
+    for (const auto& listed : theirs) {
         // A student may have chosen an address that looks like ours.
-        if (is_synthetic_email(t.email) && !by_hash.contains(t.hash.expose()))
+        if (is_synthetic_email(listed.email) && !by_hash.contains(listed.hash.expose()))
             continue;
-        if (++there[t.hash.expose()] > 1) {
-            finding f;
-            f.kind = finding_kind::extra;
-            f.email = t.email;
-            f.detail = "Boomstream lists this buyer more than once.";
-            out.push_back(std::move(f));
+        if (++there[listed.hash.expose()] > 1) {
+            finding found;
+            found.kind = finding_kind::extra;
+            found.email = listed.email;
+            found.detail = "Boomstream lists this buyer more than once.";
+            out.push_back(std::move(found));
             continue;
         }
         // A code that was rotated back and forth, or a buyer deleted and made again, has several rows here.
         // Prefer a row that is not gone.
         const local_buyer* match = nullptr;
-        const auto [first, last] = by_hash.equal_range(t.hash.expose());
+        const auto [first, last] = by_hash.equal_range(listed.hash.expose());
         for (auto it = first; it != last; ++it)
             if (!match || match->state == buyer_state::gone || it->second->state == buyer_state::live)
                 match = it->second;
         if (!match) {
-            finding f;
-            f.kind = finding_kind::extra;
-            f.email = t.email;
-            f.external = &t;
-            f.detail = "This buyer was created outside Coursegate and was not changed.";
-            out.push_back(std::move(f));
+            finding found;
+            found.kind = finding_kind::extra;
+            found.email = listed.email;
+            found.external = &listed;
+            found.detail = "This buyer was created outside Coursegate and was not changed.";
+            out.push_back(std::move(found));
             continue;
         }
         if (match->state == buyer_state::gone) {
@@ -73,20 +73,21 @@ std::vector<finding> compare_buyers(
         }
         if (match->state != buyer_state::live || !match->settled)
             continue;
-        if (t.ends_at && *t.ends_at + expiry_tolerance < match->ends_at)
+        if (listed.ends_at && *listed.ends_at + expiry_tolerance < match->ends_at)
             out.push_back(make_finding(finding_kind::wrong_expiry, *match,
-                "Expires at " + format_moscow_time(*t.ends_at) + " (Moscow) instead of " +
+                "Expires at " + format_moscow_time(*listed.ends_at) + " (Moscow) instead of " +
                     format_moscow_time(match->ends_at) + ".",
                 true));
         // A new buyer may also begin with 0; it then gets the subscription's number of activations.
-        if (t.activations_left && *t.activations_left == 0 && match->max_activations.value_or(0) > 0)
+        if (listed.activations_left && *listed.activations_left == 0 &&
+            match->max_activations.value_or(0) > 0)
             out.push_back(make_finding(finding_kind::used_up, *match,
                 "No activations are left: the video will not play on a new device.", false));
     }
-    for (const auto& b : ours)
-        if (b.state == buyer_state::live && b.settled && !there.contains(b.hash.expose()))
+    for (const auto& buyer : ours)
+        if (buyer.state == buyer_state::live && buyer.settled && !there.contains(buyer.hash.expose()))
             out.push_back(make_finding(
-                finding_kind::missing, b, "Unlocked in Coursegate, but not listed in Boomstream.", true));
+                finding_kind::missing, buyer, "Unlocked in Coursegate, but not listed in Boomstream.", true));
     return out;
 }
 

@@ -22,34 +22,34 @@ struct authored_course : course_settings
 
     void add_lesson(std::int64_t lesson_id, std::int64_t module_id, int tasks)
     {
-        courses::lesson l;
-        l.id = lesson_id;
-        l.module_id = module_id;
-        l.gradable_steps = tasks;
-        lessons.push_back(std::move(l));
+        courses::lesson lesson;
+        lesson.id = lesson_id;
+        lesson.module_id = module_id;
+        lesson.gradable_steps = tasks;
+        lessons.push_back(std::move(lesson));
     }
 
     void add_part(
         std::int64_t lesson_id, std::string boom_media, std::optional<std::string> subscription = {})
     {
         auto& parts = media[lesson_id];
-        courses::media_part p;
-        p.lesson_id = lesson_id;
-        p.part = static_cast<int>(parts.size()) + 1;
-        p.boom_media = std::move(boom_media);
-        p.subscription_code = std::move(subscription);
-        parts.push_back(std::move(p));
+        courses::media_part part;
+        part.lesson_id = lesson_id;
+        part.part = static_cast<int>(parts.size()) + 1;
+        part.boom_media = std::move(boom_media);
+        part.subscription_code = std::move(subscription);
+        parts.push_back(std::move(part));
     }
 
     void add_rule(
         std::string scope, std::int64_t scope_id, courses::rule_kind rule, std::optional<int> days = {})
     {
-        courses::access_rule r;
-        r.scope = std::move(scope);
-        r.scope_id = scope_id;
-        r.rule = rule;
-        r.days = days;
-        rules.push_back(std::move(r));
+        courses::access_rule added;
+        added.scope = std::move(scope);
+        added.scope_id = scope_id;
+        added.rule = rule;
+        added.days = days;
+        rules.push_back(std::move(added));
     }
 
     // As a worker reads it.

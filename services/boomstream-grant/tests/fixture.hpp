@@ -46,9 +46,10 @@ inline constexpr std::int64_t course_id = 247644;
 struct instance
 {
     instance(async::executor ex, const db::settings& db, const base::keyring& keys, const std::string& url,
-        worker_settings s, int circuit_after)
-        : pool(ex, db), web(ex, web_settings(s, circuit_after)), boomstream(web, client_settings_of(url, s)),
-          context(ex, pool, keys, boomstream, s), video_metadata(context), runner(context, video_metadata)
+        worker_settings settings, int circuit_after)
+        : pool(ex, db), web(ex, web_settings(settings, circuit_after)),
+          boomstream(web, client_settings_of(url, settings)), context(ex, pool, keys, boomstream, settings),
+          video_metadata(context), runner(context, video_metadata)
     {
         subscribe(subs, ex, pool, keys);
     }
@@ -57,18 +58,18 @@ struct instance
     {
         return db.settings_as("boomstream-grant");
     }
-    static http::client_settings web_settings(const worker_settings& s, int circuit_after)
+    static http::client_settings web_settings(const worker_settings& settings, int circuit_after)
     {
         http::client_settings out;
-        out.connections_per_host = static_cast<std::size_t>(s.budget.concurrency) + 2;
+        out.connections_per_host = static_cast<std::size_t>(settings.budget.concurrency) + 2;
         out.circuit_after = circuit_after;
         return out;
     }
-    static boomstream_settings client_settings_of(const std::string& url, const worker_settings& s)
+    static boomstream_settings client_settings_of(const std::string& url, const worker_settings& settings)
     {
         boomstream_settings out;
         out.url = url;
-        out.deadline = s.call_deadline;
+        out.deadline = settings.call_deadline;
         return out;
     }
 
@@ -261,13 +262,13 @@ public:
     static events::lesson_passed pass_event(
         std::int64_t stepik_id, std::int64_t lesson, bool backfill = false)
     {
-        events::lesson_passed e;
-        e.course_id = course_id;
-        e.stepik_user_id = stepik_id;
-        e.lesson_id = lesson;
-        e.latest_passed_at = e.seen_at = base::now();
-        e.backfill = backfill;
-        return e;
+        events::lesson_passed event;
+        event.course_id = course_id;
+        event.stepik_user_id = stepik_id;
+        event.lesson_id = lesson;
+        event.latest_passed_at = event.seen_at = base::now();
+        event.backfill = backfill;
+        return event;
     }
 
     void add_shop()
@@ -283,9 +284,9 @@ public:
     // --- Events ---
 
     template <events::event E>
-    async::task<void> deliver(E e, std::string queue = "boomstream-grant.changes", std::size_t to = 0)
+    async::task<void> deliver(E event, std::string queue = "boomstream-grant.changes", std::size_t to = 0)
     {
-        const auto envelope = events::wrap("test", e);
+        const auto envelope = events::wrap("test", event);
         co_await deliver_envelope(envelope, std::move(queue), to);
     }
 
@@ -304,7 +305,7 @@ public:
     }
 
     // web-gateway records each user request before it publishes the event.
-    void record_request(const events::envelope& e)
+    void record_request(const events::envelope& envelope)
     {
         static const std::map<std::string, std::string> kinds{{"grant_requested", "grant"},
             {"grant_revoke_requested", "revoke"}, {"undo_requested", ""}, {"audit_requested", "audit"},
@@ -317,11 +318,12 @@ public:
       $3::timestamptz, case when $2 in ('grant', 'revoke') then d->>'reason' else $4 end, d->>'message_to_student'
     from (select $1::jsonb as d) as event
     on conflict (request_id) do update set undone_at = coalesce(excluded.undone_at, requests.undone_at))"};
-        const auto kind = kinds.find(e.type);
+        const auto kind = kinds.find(envelope.type);
         if (kind == kinds.end())
             return;
-        owner().transact(
-            [&](db::transaction& tx) { tx.exec(insert, e.data, kind->second, e.time, repair_reason); });
+        owner().transact([&](db::transaction& tx) {
+            tx.exec(insert, envelope.data, kind->second, envelope.time, repair_reason);
+        });
     }
 
     async::task<void> record_and_deliver_pass(std::int64_t stepik_id, std::int64_t lesson, std::size_t to = 0)
@@ -338,68 +340,68 @@ public:
         sql(has_bought ? "insert into shop.v_entitlements (user_id, course_id, source) values (" + id +
                              ", 247644, '7')"
                        : "delete from shop.v_entitlements where user_id = " + id);
-        events::entitlement_changed e;
-        e.user_id = user;
-        e.course_id = course_id;
-        return deliver(e);
+        events::entitlement_changed event;
+        event.user_id = user;
+        event.course_id = course_id;
+        return deliver(event);
     }
 
     async::task<void> deliver_media_changed()
     {
-        events::lesson_media_changed e;
-        e.course_id = course_id;
-        e.lesson_ids = {11};
-        return deliver(e);
+        events::lesson_media_changed event;
+        event.course_id = course_id;
+        event.lesson_ids = {11};
+        return deliver(event);
     }
 
     async::task<base::uuid> request_manual_change(const base::uuid& user, std::int64_t lesson, bool is_grant)
     {
         const auto id = base::new_uuid();
         if (is_grant) {
-            events::grant_requested e;
-            e.request_id = id;
-            e.user_id = user;
-            e.course_id = course_id;
-            e.lesson_id = lesson;
-            e.actor = "anna";
-            e.reason = "by hand";
-            co_await deliver(e, "boomstream-grant.requests");
+            events::grant_requested event;
+            event.request_id = id;
+            event.user_id = user;
+            event.course_id = course_id;
+            event.lesson_id = lesson;
+            event.actor = "anna";
+            event.reason = "by hand";
+            co_await deliver(event, "boomstream-grant.requests");
         }
         else {
-            events::grant_revoke_requested e;
-            e.request_id = id;
-            e.user_id = user;
-            e.course_id = course_id;
-            e.lesson_id = lesson;
-            e.actor = "anna";
-            e.reason = "refund";
-            co_await deliver(e, "boomstream-grant.requests");
+            events::grant_revoke_requested event;
+            event.request_id = id;
+            event.user_id = user;
+            event.course_id = course_id;
+            event.lesson_id = lesson;
+            event.actor = "anna";
+            event.reason = "refund";
+            co_await deliver(event, "boomstream-grant.requests");
         }
         co_return id;
     }
 
     async::task<void> request_undo(base::uuid request, std::string kind, base::uuid user, std::int64_t lesson)
     {
-        events::undo_requested e;
-        e.request_id = request;
-        e.kind = std::move(kind);
-        e.user_id = user;
-        e.course_id = course_id;
-        e.lesson_id = lesson;
-        e.actor = "olga";
-        co_await deliver(e, "boomstream-grant.requests");
+        events::undo_requested event;
+        event.request_id = request;
+        event.kind = std::move(kind);
+        event.user_id = user;
+        event.course_id = course_id;
+        event.lesson_id = lesson;
+        event.actor = "olga";
+        co_await deliver(event, "boomstream-grant.requests");
     }
 
     async::task<base::uuid> request_audit(bool dry_run, int max_repairs)
     {
-        events::audit_requested e;
-        e.request_id = base::new_uuid();
-        e.course_id = course_id;
-        e.dry_run = dry_run;
-        e.max_repairs = max_repairs;
-        e.actor = "anna";
-        co_await deliver(e, "boomstream-grant.requests");
-        co_return e.request_id;
+        events::audit_requested event;
+        event.request_id = base::new_uuid();
+        event.course_id = course_id;
+        event.dry_run = dry_run;
+        event.max_repairs = max_repairs;
+        event.actor = "anna";
+        co_await deliver(event, "boomstream-grant.requests");
+        co_return event.request_id;
     }
 
     // --- Queries ---
@@ -515,15 +517,15 @@ public:
 };
 
 // A course whose lessons 11 and 12 have subscriptions of their own and 13, 14 share one.
-inline void add_small_course(world& w)
+inline void add_small_course(world& world)
 {
-    w.add_course();
+    world.add_course();
     for (const std::int64_t id : {11, 12, 13, 14})
-        w.add_lesson(id);
-    w.attach_video(11, "MEDIA011", "SUB11");
-    w.attach_video(12, "MEDIA012", "SUB12");
-    w.attach_video(13, "MEDIA013");
-    w.attach_video(14, "MEDIA014");
+        world.add_lesson(id);
+    world.attach_video(11, "MEDIA011", "SUB11");
+    world.attach_video(12, "MEDIA012", "SUB12");
+    world.attach_video(13, "MEDIA013");
+    world.attach_video(14, "MEDIA014");
 }
 
 } // namespace coursegate::boomstream_grant::test

@@ -36,13 +36,13 @@ inline authored_course make_sample_course()
 
 inline student_account linked_student()
 {
-    student_account a;
-    a.user_id = base::new_uuid();
-    a.stepik_user_id = 900000101;
-    a.has_code = true;
-    a.boom_code_version = 1;
-    a.linked_at = t0 - 500h;
-    return a;
+    student_account account;
+    account.user_id = base::new_uuid();
+    account.stepik_user_id = 900000101;
+    account.has_code = true;
+    account.boom_code_version = 1;
+    account.linked_at = t0 - 500h;
+    return account;
 }
 
 inline course_progress enrolled_progress(base::time_point joined = t0 - 100h)
@@ -54,12 +54,12 @@ inline course_progress enrolled_progress(base::time_point joined = t0 - 100h)
 
 inline pass passed_at(base::time_point seen, bool backfill = false)
 {
-    pass p;
-    p.earliest_at = seen - 5min;
-    p.latest_at = seen;
-    p.seen_at = seen;
-    p.in_first_sweep = backfill;
-    return p;
+    pass passed;
+    passed.earliest_at = seen - 5min;
+    passed.latest_at = seen;
+    passed.seen_at = seen;
+    passed.in_first_sweep = backfill;
+    return passed;
 }
 
 // What the student has of a lesson.
@@ -128,9 +128,9 @@ struct world
     }
 };
 
-inline void pass_lesson(world& w, std::int64_t id, base::time_point seen = t0 - 1h)
+inline void pass_lesson(world& world, std::int64_t id, base::time_point seen = t0 - 1h)
 {
-    w.done.passed[id] = passed_at(seen);
+    world.done.passed[id] = passed_at(seen);
 }
 
 inline courses::manual_request make_manual_decision(bool open)
@@ -144,28 +144,28 @@ inline courses::manual_request make_manual_decision(bool open)
 inline courses::entitlement gift_entitlement(
     std::int64_t lesson_id, std::optional<base::time_point> until = {})
 {
-    courses::entitlement e;
-    e.lesson_id = lesson_id;
-    e.since = t0 - 2h;
-    e.until = until;
-    e.slice = "guest-list";
-    e.source = "17";
-    return e;
+    courses::entitlement entitlement;
+    entitlement.lesson_id = lesson_id;
+    entitlement.since = t0 - 2h;
+    entitlement.until = until;
+    entitlement.slice = "guest-list";
+    entitlement.source = "17";
+    return entitlement;
 }
 
 // By the lesson's own rule, forever.
 inline courses::entitlement purchase_entitlement(std::int64_t lesson_id)
 {
-    auto e = gift_entitlement(lesson_id);
-    e.slice = "shop";
-    e.follows_unlock_rules = true;
-    return e;
+    auto entitlement = gift_entitlement(lesson_id);
+    entitlement.slice = "shop";
+    entitlement.follows_unlock_rules = true;
+    return entitlement;
 }
 
 // The student has joined 100 hours ago.
-inline void require_purchase_since(world& w, base::time_point since = t0 - 200h)
+inline void require_purchase_since(world& world, base::time_point since = t0 - 200h)
 {
-    w.course.reserved = courses::reservation{since, "/shop"};
+    world.course.reserved = courses::reservation{since, "/shop"};
 }
 
 } // namespace coursegate::boomstream_grant::test

@@ -47,19 +47,20 @@ public:
 
     async::task<void> start()
     {
-        http::server_settings s;
-        s.access_log = false;
-        s.metrics_name = "stub";
+        http::server_settings settings;
+        settings.access_log = false;
+        settings.metrics_name = "stub";
         std::vector<http::route> routes;
-        http::route r;
-        r.method = "POST";
-        r.pattern = "/api/ppv/{method}";
-        r.handler = [this](http::request& q) { return handle_request(q); };
-        routes.push_back(std::move(r));
+        http::route route;
+        route.method = "POST";
+        route.pattern = "/api/ppv/{method}";
+        route.handler = [this](http::request& request) { return handle_request(request); };
+        routes.push_back(std::move(route));
+        routes.push_back({"POST", "/api/media/bulkinfo",
+            [this](http::request& request) { return handle_video_info(request); }});
         routes.push_back(
-            {"POST", "/api/media/bulkinfo", [this](http::request& q) { return handle_video_info(q); }});
-        routes.push_back({"GET", "/poster/{name}", [this](http::request& q) { return handle_image(q); }});
-        server_ = std::make_unique<http::server>(executor_, s, std::move(routes));
+            {"GET", "/poster/{name}", [this](http::request& request) { return handle_image(request); }});
+        server_ = std::make_unique<http::server>(executor_, settings, std::move(routes));
         co_await server_->start();
     }
     async::task<void> stop() { co_await server_->stop(); }
@@ -128,10 +129,10 @@ private:
         return http::response::json(200, j);
     }
 
-    async::task<http::response> handle_video_info(http::request& q)
+    async::task<http::response> handle_video_info(http::request& request)
     {
         ++calls["bulkinfo"];
-        const auto body = nlohmann::json::parse(q.body);
+        const auto body = nlohmann::json::parse(request.body);
         auto medias = nlohmann::json::array();
         for (const auto& code : body.at("code"))
             if (const auto v = videos.find(code); v != videos.end())
@@ -140,15 +141,15 @@ private:
         co_return http::response::json(200, {{"Status", "Success"}, {"Items", medias}});
     }
 
-    async::task<http::response> handle_image(http::request& q)
+    async::task<http::response> handle_image(http::request& request)
     {
-        co_return http::response::text(200, images[q.path_parameters.at("name")], "image/jpeg");
+        co_return http::response::text(200, images[request.path_parameters.at("name")], "image/jpeg");
     }
 
-    async::task<http::response> handle_request(http::request& q)
+    async::task<http::response> handle_request(http::request& request)
     {
-        const auto method = q.path_parameters.at("method");
-        const auto sent_key = q.headers.get("Authorization").value_or("").substr(7);
+        const auto method = request.path_parameters.at("method");
+        const auto sent_key = request.headers.get("Authorization").value_or("").substr(7);
         if (foreign_keys.contains(sent_key))
             co_return failure_response("Subscription not found");
         if (method == "listmedia") {
@@ -158,7 +159,7 @@ private:
             co_return http::response::json(200, {{"Status", "Success"}, {"Medias", medias}});
         }
         ++calls[method];
-        const auto body = nlohmann::json::parse(q.body);
+        const auto body = nlohmann::json::parse(request.body);
         if (const auto found = overrides.find(sent_key); found != overrides.end())
             co_return co_await found->second();
         if (sent_key != key && !other_keys.contains(sent_key))
@@ -208,25 +209,25 @@ private:
         if (how && how != failure_mode::late)
             co_return faulty_response(*how);
 
-        nlohmann::json j = {{"Status", "Success"}, {"Version", "1.2"},
+        nlohmann::json response = {{"Status", "Success"}, {"Version", "1.2"},
             {"RequestURI", "/api/ppv/" + method + "?apikey=" + key}};
         if (method == "listbuyers") {
             auto items = nlohmann::json::array();
             for (const auto& [h, b] : buyers[code])
                 items.push_back({{"Hash", code_for_label(h)}, {"Email", b.email}, {"Recovery", b.recovery},
                     {"AccessExpirationDate", b.end}});
-            j["Items"] = shape == 1 ? nlohmann::json{{"Item", items}} : items;
+            response["Items"] = shape == 1 ? nlohmann::json{{"Item", items}} : items;
         }
         else if (method == "info")
-            j["Items"] = {{"Item", {{"Code", code}, {"Activation", std::to_string(activation)}}}};
+            response["Items"] = {{"Item", {{"Code", code}, {"Activation", std::to_string(activation)}}}};
         else if (method != "deletebuyer") {
-            j["Hash"] = code_for_label(kept_hash);
-            const auto b = buyers[code].find(kept_hash);
-            j["AccessExpirationDate"] =
-                b == buyers[code].end() ? body.value("access_expire", "") : b->second.end;
-            j["Recovery"] = b == buyers[code].end() ? first_recovery : b->second.recovery;
+            response["Hash"] = code_for_label(kept_hash);
+            const auto buyer = buyers[code].find(kept_hash);
+            response["AccessExpirationDate"] =
+                buyer == buyers[code].end() ? body.value("access_expire", "") : buyer->second.end;
+            response["Recovery"] = buyer == buyers[code].end() ? first_recovery : buyer->second.recovery;
         }
-        co_return http::response::json(200, j);
+        co_return http::response::json(200, response);
     }
 
     std::string label_of(const std::string& code, const std::string& email)
@@ -251,16 +252,16 @@ private:
             if (hash.size() != 9 || body.value("notification", 1) != 0 || body.value("media", "").size() != 8)
                 unexpected.push_back(body.dump());
             const bool is_new = !buyers[code].contains(hash);
-            auto& b = buyers[code][hash];
+            auto& buyer = buyers[code][hash];
             if (is_new)
-                b.recovery = first_recovery;
+                buyer.recovery = first_recovery;
             if (body.contains("activation"))
-                b.recovery = std::to_string(body.at("activation").get<int>());
+                buyer.recovery = std::to_string(body.at("activation").get<int>());
             changed.push_back(hash);
-            b.email = body.value("email", "");
-            b.end = body.value("access_expire", "");
+            buyer.email = body.value("email", "");
+            buyer.end = body.value("access_expire", "");
             if (method == "addbuyer") {
-                ++b.added;
+                ++buyer.added;
                 ++added[code + "/" + hash];
             }
         }

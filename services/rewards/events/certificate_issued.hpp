@@ -20,14 +20,14 @@ struct certificate_issued
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("certificate_id", certificate_id);
-        m.uuid("template_id", template_id);
-        m.text("code", code);
-        m.text("title", title);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
+        members.uuid("certificate_id", certificate_id);
+        members.uuid("template_id", template_id);
+        members.text("code", code);
+        members.text("title", title);
+        members.uuid("user_id", user_id);
+        members.id("course_id", course_id);
     }
 };
 

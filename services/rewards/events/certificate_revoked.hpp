@@ -11,10 +11,10 @@ struct certificate_revoked : certificate_issued
 
     bool is_refunded = false;
 
-    void list(auto& m)
+    void list(auto& members)
     {
-        certificate_issued::list(m);
-        m.flag("is_refunded", is_refunded);
+        certificate_issued::list(members);
+        members.flag("is_refunded", is_refunded);
     }
 };
 

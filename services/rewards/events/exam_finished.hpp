@@ -22,16 +22,16 @@ struct exam_finished
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("attempt_id", attempt_id);
-        m.uuid("exam_id", exam_id);
-        m.text("title", title);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
-        m.count("question_count", question_count);
-        m.count("correct_count", correct_count);
-        m.flag("is_passed", is_passed);
+        members.uuid("attempt_id", attempt_id);
+        members.uuid("exam_id", exam_id);
+        members.text("title", title);
+        members.uuid("user_id", user_id);
+        members.id("course_id", course_id);
+        members.count("question_count", question_count);
+        members.count("correct_count", correct_count);
+        members.flag("is_passed", is_passed);
     }
 };
 

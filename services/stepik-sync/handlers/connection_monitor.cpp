@@ -124,10 +124,10 @@ void connection_monitor::log_changes(const health_report& report)
     const auto was_known = [&](const std::string& name) {
         return std::find(report.before.begin(), report.before.end(), name) != report.before.end();
     };
-    for (const auto& p : report.problems)
-        if (!was_known(p.name))
-            log::warning(in_english(p.message),
-                {{"course_id", report.course_id}, {"problem", p.name}, {"blocking", p.blocking}});
+    for (const auto& problem : report.problems)
+        if (!was_known(problem.name))
+            log::warning(in_english(problem.message),
+                {{"course_id", report.course_id}, {"problem", problem.name}, {"blocking", problem.blocking}});
     for (const auto& name : report.before)
         if (std::none_of(report.problems.begin(), report.problems.end(),
                 [&](const problem& p) { return p.name == name; }))

@@ -6,12 +6,12 @@ namespace coursegate::stepik_sync {
 
 namespace {
 
-void increment_row_counter(const char* kind, int n)
+void increment_row_counter(const char* kind, int count)
 {
-    if (n > 0)
+    if (count > 0)
         metrics::get_counter(
             "coursegate_stepik_rows_total", "Gradebook rows processed, by outcome", {{"kind", kind}})
-            .increment(n);
+            .increment(count);
 }
 
 } // namespace

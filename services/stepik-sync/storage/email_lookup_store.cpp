@@ -157,12 +157,12 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
             search.is_exact ? std::optional(search.learners.front()) : std::nullopt);
         if (!search.is_exact)
             return;
-        events::stepik_account_found e;
-        e.user_id = claim.user_id;
-        e.course_id = course_id;
-        e.stepik_user_id = search.learners.front();
-        e.account_updated_at = claim.account_updated_at;
-        outbox::add(tx, "stepik-sync", e);
+        events::stepik_account_found event;
+        event.user_id = claim.user_id;
+        event.course_id = course_id;
+        event.stepik_user_id = search.learners.front();
+        event.account_updated_at = claim.account_updated_at;
+        outbox::add(tx, "stepik-sync", event);
     });
 }
 

@@ -150,10 +150,10 @@ std::vector<health_report> evaluate_courses(
         std::vector<std::string> names;
         std::vector<std::string> sentences;
         std::vector<texts::phrase> reasons;
-        for (const auto& p : verdict.problems) {
-            names.push_back(p.name);
-            sentences.push_back(in_english(p.message));
-            reasons.push_back(p.message);
+        for (const auto& problem : verdict.problems) {
+            names.push_back(problem.name);
+            sentences.push_back(in_english(problem.message));
+            reasons.push_back(problem.message);
         }
         const bool ok = std::none_of(
             verdict.problems.begin(), verdict.problems.end(), [](const problem& p) { return p.blocking; });

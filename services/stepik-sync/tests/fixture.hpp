@@ -41,17 +41,17 @@ struct instance
 
     static stepik_client::settings client_settings(const std::string& url)
     {
-        stepik_client::settings s;
-        s.url = url;
-        s.deadline = std::chrono::seconds(5);
-        return s;
+        stepik_client::settings settings;
+        settings.url = url;
+        settings.deadline = std::chrono::seconds(5);
+        return settings;
     }
     static sweep_store::settings sweep_settings(const std::string& name)
     {
-        sweep_store::settings s;
-        s.instance = name;
-        s.requests_per_second = 5000;
-        return s;
+        sweep_store::settings settings;
+        settings.instance = name;
+        settings.requests_per_second = 5000;
+        return settings;
     }
 
     db::pool pool;
@@ -75,29 +75,29 @@ struct instance
     on_course_connected on_connected;
     on_sync_requested on_sync;
 
-    static events::message_context context_of(const events::envelope& e)
+    static events::message_context context_of(const events::envelope& envelope)
     {
         events::message_context c;
-        c.envelope = e;
+        c.envelope = envelope;
         return c;
     }
 
-    async::task<events::verdict> deliver(events::envelope e)
+    async::task<events::verdict> deliver(events::envelope envelope)
     {
-        auto context = context_of(e);
-        if (e.type == "sweep_page_due") {
-            const auto event = events::unwrap<events::sweep_page_due>(e).value();
+        auto context = context_of(envelope);
+        if (envelope.type == "sweep_page_due") {
+            const auto event = events::unwrap<events::sweep_page_due>(envelope).value();
             co_return co_await on_page(event, context);
         }
-        if (e.type == "structure_sync_due") {
-            const auto event = events::unwrap<events::structure_sync_due>(e).value();
+        if (envelope.type == "structure_sync_due") {
+            const auto event = events::unwrap<events::structure_sync_due>(envelope).value();
             co_return co_await on_structure(event, context);
         }
-        if (e.type == "course_connected") {
-            const auto event = events::unwrap<events::course_connected>(e).value();
+        if (envelope.type == "course_connected") {
+            const auto event = events::unwrap<events::course_connected>(envelope).value();
             co_return co_await on_connected(event, context);
         }
-        const auto event = events::unwrap<events::sync_requested>(e).value();
+        const auto event = events::unwrap<events::sync_requested>(envelope).value();
         co_return co_await on_sync(event, context);
     }
 };
@@ -198,10 +198,10 @@ public:
         return database.owner().transact([&](db::transaction& tx) {
             std::vector<sent> out;
             for (const auto& row : tx.exec(take, types)) {
-                sent s;
-                s.envelope = events::parse_envelope(db::get<std::string>(row, "body")).value();
-                s.data = nlohmann::json::parse(s.envelope.data);
-                out.push_back(std::move(s));
+                sent message;
+                message.envelope = events::parse_envelope(db::get<std::string>(row, "body")).value();
+                message.data = nlohmann::json::parse(message.envelope.data);
+                out.push_back(std::move(message));
             }
             return out;
         });

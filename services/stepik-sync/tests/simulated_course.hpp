@@ -55,14 +55,14 @@ struct simulated_course
         : shape(of), random(seed), students(static_cast<std::size_t>(of.students))
     {
         for (std::size_t id = 0; id < students.size(); ++id) {
-            auto& s = students[id];
-            s.known.stepik_user_id = static_cast<std::int64_t>(id);
-            s.active_at = -active_seconds - exponential(between_visits);
-            s.backoff = inactive_backoff(-s.active_at);
-            s.read_at = -uniform() * s.backoff * sweep_interval({}, 0);
+            auto& student = students[id];
+            student.known.stepik_user_id = static_cast<std::int64_t>(id);
+            student.active_at = -active_seconds - exponential(between_visits);
+            student.backoff = inactive_backoff(-student.active_at);
+            student.read_at = -uniform() * student.backoff * sweep_interval({}, 0);
             // The more students there are, the more tokens have expired unread.
-            s.token_expires_at = token_seconds - uniform() * (token_seconds + 10 * shape.students);
-            s.enrollment_due_at = s.token_expires_at;
+            student.token_expires_at = token_seconds - uniform() * (token_seconds + 10 * shape.students);
+            student.enrollment_due_at = student.token_expires_at;
             add_visits(id);
         }
     }
@@ -70,9 +70,9 @@ struct simulated_course
     // The standard distributions differ between libraries.
     double uniform() { return (static_cast<double>(random()) + 0.5) / 4294967296.0; }
     double exponential(double mean) { return -mean * std::log(uniform()); }
-    std::size_t one_to(std::size_t n)
+    std::size_t one_to(std::size_t highest)
     {
-        return 1 + static_cast<std::size_t>(static_cast<double>(n) * uniform());
+        return 1 + static_cast<std::size_t>(static_cast<double>(highest) * uniform());
     }
 
     void add_visits(std::size_t id)
@@ -83,11 +83,11 @@ struct simulated_course
             for (auto left = one_to(5); left > 0; --left, ++passes, ++lesson_index) {
                 const auto last_task = size > 1 && uniform() < 0.2 ? one_to(size - 1) : size;
                 const auto next_size = one_to(5), end = tasks.size() + size - 1;
-                for (std::size_t n = 1; n <= size; ++n) {
+                for (std::size_t ordinal = 1; ordinal <= size; ++ordinal) {
                     at += exponential(120);
-                    tasks.push_back(
-                        {at, n == size, (n == size ? next_size : size - n) == 1, n >= last_task && n < size});
-                    if (n == last_task)
+                    tasks.push_back({at, ordinal == size, (ordinal == size ? next_size : size - ordinal) == 1,
+                        ordinal >= last_task && ordinal < size});
+                    if (ordinal == last_task)
                         lessons[lesson_index % lesson_count].unread.emplace(at, submission{id, end});
                 }
                 size = next_size;
@@ -96,23 +96,23 @@ struct simulated_course
 
     int pages() const { return (shape.students + page_rows - 1) / page_rows; }
 
-    void activate(student& s, double now)
+    void activate(student& student, double now)
     {
-        if (!std::exchange(s.known.is_active, true))
-            active.push_back(&s);
-        s.active_at = now;
+        if (!std::exchange(student.known.is_active, true))
+            active.push_back(&student);
+        student.active_at = now;
     }
 
-    void read_student(student& s, double now)
+    void read_student(student& student, double now)
     {
-        s.read_at = now;
-        for (; s.seen < s.tasks.size() && s.tasks[s.seen].at <= now; ++s.seen) {
-            const auto& task = s.tasks[s.seen];
+        student.read_at = now;
+        for (; student.seen < student.tasks.size() && student.tasks[student.seen].at <= now; ++student.seen) {
+            const auto& task = student.tasks[student.seen];
             if (task.ends_lesson)
                 waits.push_back(now - task.at);
-            s.known.has_one_task_left = task.leaves_one_task;
-            s.known.has_solved_last_task = task.has_solved_last_task;
-            activate(s, changed_at = now);
+            student.known.has_one_task_left = task.leaves_one_task;
+            student.known.has_solved_last_task = task.has_solved_last_task;
+            activate(student, changed_at = now);
         }
     }
 
@@ -124,12 +124,12 @@ struct simulated_course
         watched_student* const list = demand.watched.data();
         std::size_t count = 0;
         for (std::size_t n = 0, end = active.size(); n < end; ++n) {
-            auto* s = all[n];
-            s->known.is_active = s->known.is_awaited || now - s->active_at < active_seconds;
-            s->known.read_ago = s->is_queued ? 0 : now - s->read_at;
-            all[count] = s;
-            list[count] = s->known;
-            count += s->known.is_active ? 1 : 0;
+            auto* student = all[n];
+            student->known.is_active = student->known.is_awaited || now - student->active_at < active_seconds;
+            student->known.read_ago = student->is_queued ? 0 : now - student->read_at;
+            all[count] = student;
+            list[count] = student->known;
+            count += student->known.is_active ? 1 : 0;
         }
         active.resize(count);
         demand.watched.resize(count);

@@ -31,7 +31,9 @@ public:
         std::string name = "Student";
     };
     using member_search = std::function<bool(const student&, const std::string&)>;
-    member_search matches = [](const student& s, const std::string& search) { return s.email == search; };
+    member_search matches = [](const student& student, const std::string& search) {
+        return student.email == search;
+    };
     struct step
     {
         std::int64_t id = 0;
@@ -100,15 +102,15 @@ public:
 
     int total_calls() const
     {
-        int n = 0;
+        int sum = 0;
         for (const auto& [path, count] : calls)
-            n += count;
-        return n;
+            sum += count;
+        return sum;
     }
     int single_lookups = 0; // calls of course-grades that named a student
     void remove_student(std::int64_t id)
     {
-        std::erase_if(students, [id](const student& s) { return s.id == id; });
+        std::erase_if(students, [id](const student& student) { return student.id == id; });
     }
     int grade_calls() const
     {
@@ -127,36 +129,36 @@ public:
     // A fresh row: every gradable step of the structure, none passed.
     student& add_student(std::int64_t id)
     {
-        student s;
-        s.id = id;
+        student added;
+        added.id = id;
         for (const auto& m : modules)
-            for (const auto& l : m.lessons) {
+            for (const auto& lesson : m.lessons) {
                 int position = 0;
-                for (const auto& st : l.steps) {
+                for (const auto& st : lesson.steps) {
                     ++position;
                     if (st.block == "text" || st.block == "video")
                         continue;
-                    s.results[std::to_string(l.id) + "-" + std::to_string(position)] = {{"step_id", st.id},
-                        {"is_passed", false}, {"first_success", nullptr}, {"total_submissions", 0},
-                        {"score", 0}};
+                    added.results[std::to_string(lesson.id) + "-" + std::to_string(position)] = {
+                        {"step_id", st.id}, {"is_passed", false}, {"first_success", nullptr},
+                        {"total_submissions", 0}, {"score", 0}};
                 }
             }
-        students.push_back(std::move(s));
+        students.push_back(std::move(added));
         return students.back();
     }
 
     void pass_step(std::int64_t student_id, std::int64_t step_id)
     {
         submissions.push_back({student_id, step_id});
-        auto& s = find_student(student_id);
-        for (auto& [key, r] : s.results.items())
-            if (r["step_id"] == step_id) {
-                r["is_passed"] = true;
-                r["first_success"] = 1;
-                r["total_submissions"] = 1;
-                r["score"] = 1.0;
+        auto& student = find_student(student_id);
+        for (auto& [key, result] : student.results.items())
+            if (result["step_id"] == step_id) {
+                result["is_passed"] = true;
+                result["first_success"] = 1;
+                result["total_submissions"] = 1;
+                result["score"] = 1.0;
             }
-        s.last_viewed = base::to_iso8601(base::now());
+        student.last_viewed = base::to_iso8601(base::now());
     }
 
     void pass_lesson(std::int64_t student_id, std::int64_t lesson_id)
@@ -182,10 +184,10 @@ public:
 private:
     static http::server_settings settings()
     {
-        http::server_settings s;
-        s.access_log = false;
-        s.metrics_name = "stub";
-        return s;
+        http::server_settings settings;
+        settings.access_log = false;
+        settings.metrics_name = "stub";
+        return settings;
     }
 
     std::vector<http::route> routes()
@@ -305,32 +307,34 @@ private:
         out[name] = std::move(list);
         return out;
     }
-    static http::response json_response(const nlohmann::ordered_json& j)
+    static http::response json_response(const nlohmann::ordered_json& body)
     {
-        return http::response::text(200, j.dump(), "application/json");
+        return http::response::text(200, body.dump(), "application/json");
     }
 
     http::response serve_course(http::request& request)
     {
-        nlohmann::ordered_json c;
-        c["id"] = course_id;
-        c["title"] = "Sample";
-        c["sections"] = nlohmann::ordered_json::array();
+        nlohmann::ordered_json course;
+        course["id"] = course_id;
+        course["title"] = "Sample";
+        course["sections"] = nlohmann::ordered_json::array();
         for (const auto& m : modules)
-            c["sections"].push_back(m.id);
-        c["actions"] = {{"view_grade_book", {{"enabled", can_view_grades}, {"needs_permission", "assist"}}}};
+            course["sections"].push_back(m.id);
+        course["actions"] = {
+            {"view_grade_book", {{"enabled", can_view_grades}, {"needs_permission", "assist"}}}};
         if (is_free)
-            c["actions"]["view_grade_book"] = {{"enabled", false}, {"needs_plan", "enterprise"}};
+            course["actions"]["view_grade_book"] = {{"enabled", false}, {"needs_plan", "enterprise"}};
         const auto* const caller = caller_of(request);
-        c["enrollment"] = caller != nullptr ? nlohmann::ordered_json(course_id) : nlohmann::ordered_json();
+        course["enrollment"] =
+            caller != nullptr ? nlohmann::ordered_json(course_id) : nlohmann::ordered_json();
         if (caller != nullptr && caller->is_teacher)
-            c["actions"]["assist_course"] = "#";
-        c["learners_count"] = learners_count.value_or(static_cast<int>(students.size()));
-        c["learners_group"] = has_learners_group ? nlohmann::ordered_json(12) : nlohmann::ordered_json();
-        c["update_date"] = update_date;
+            course["actions"]["assist_course"] = "#";
+        course["learners_count"] = learners_count.value_or(static_cast<int>(students.size()));
+        course["learners_group"] = has_learners_group ? nlohmann::ordered_json(12) : nlohmann::ordered_json();
+        course["update_date"] = update_date;
         if (!cover.empty())
-            c["cover"] = url() + "/pictures/" + cover;
-        return json_response(list_page_json(false, "courses", nlohmann::ordered_json::array({c})));
+            course["cover"] = url() + "/pictures/" + cover;
+        return json_response(list_page_json(false, "courses", nlohmann::ordered_json::array({course})));
     }
 
     http::response serve_image(http::request& request)
@@ -345,10 +349,10 @@ private:
         const auto user = request.query.get("user");
         const bool no_teachers = request.query.get("is_teacher") == "false";
         std::vector<const student*> rows;
-        for (const auto& s : students)
-            if ((user ? std::to_string(s.id) == *user : s.on_pages) &&
-                !(no_teachers && s.is_teacher && honours_is_teacher))
-                rows.push_back(&s);
+        for (const auto& student : students)
+            if ((user ? std::to_string(student.id) == *user : student.on_pages) &&
+                !(no_teachers && student.is_teacher && honours_is_teacher))
+                rows.push_back(&student);
         single_lookups += user ? 1 : 0;
         if (arrange && !user)
             arrange(rows);
@@ -358,18 +362,18 @@ private:
             return error_response(404, "Invalid page.");
         auto list = nlohmann::ordered_json::array();
         for (std::size_t i = first; i < std::min(rows.size(), first + page_size); ++i) {
-            const student& s = *rows[i];
+            const student& listed = *rows[i];
             nlohmann::ordered_json row;
-            row["id"] = 33'000'000 + s.id;
+            row["id"] = 33'000'000 + listed.id;
             row["course"] = course_id;
-            row["user"] = s.id;
-            row["results"] = s.results;
+            row["user"] = listed.id;
+            row["results"] = listed.results;
             row["score"] = 1.0;
             row["rank"] = nullptr;
-            row["is_teacher"] = s.is_teacher;
-            row["date_joined"] = s.date_joined;
-            row["last_viewed"] =
-                s.last_viewed.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(s.last_viewed);
+            row["is_teacher"] = listed.is_teacher;
+            row["date_joined"] = listed.date_joined;
+            row["last_viewed"] = listed.last_viewed.empty() ? nlohmann::ordered_json()
+                                                            : nlohmann::ordered_json(listed.last_viewed);
             list.push_back(std::move(row));
         }
         return json_response(
@@ -389,10 +393,10 @@ private:
     {
         const auto search = request.query.get("search").value_or("");
         auto list = nlohmann::ordered_json::array();
-        for (const auto& s : students)
-            if (!s.email.empty() && matches(s, search))
-                list.push_back({{"id", 71'000'000 + s.id}, {"group", 12}, {"user", s.id},
-                    {"date_joined", s.date_joined}});
+        for (const auto& student : students)
+            if (!student.email.empty() && matches(student, search))
+                list.push_back({{"id", 71'000'000 + student.id}, {"group", 12}, {"user", student.id},
+                    {"date_joined", student.date_joined}});
         return json_response(list_page_json(false, "members", std::move(list)));
     }
 
@@ -438,16 +442,16 @@ private:
     {
         return serve_by_ids(request, "sections", [this](std::int64_t id, nlohmann::ordered_json& list) {
             int position = 0;
-            for (const auto& m : modules) {
+            for (const auto& section : modules) {
                 ++position;
-                if (m.id != id)
+                if (section.id != id)
                     continue;
                 auto units = nlohmann::ordered_json::array();
-                for (const auto& l : m.lessons)
+                for (const auto& l : section.lessons)
                     units.push_back(unit_of(l.id));
                 list.push_back({{"id", id}, {"course", course_id}, {"units", units}, {"position", position},
-                    {"title", "Module " + std::to_string(id)}, {"begin_date", m.begin_date},
-                    {"end_date", m.end_date}});
+                    {"title", "Module " + std::to_string(id)}, {"begin_date", section.begin_date},
+                    {"end_date", section.end_date}});
             }
         });
     }
@@ -455,13 +459,13 @@ private:
     http::response serve_units(http::request& request)
     {
         return serve_by_ids(request, "units", [this](std::int64_t id, nlohmann::ordered_json& list) {
-            for (const auto& m : modules) {
+            for (const auto& section : modules) {
                 int position = 0;
-                for (const auto& l : m.lessons) {
+                for (const auto& lesson : section.lessons) {
                     ++position;
-                    if (unit_of(l.id) == id)
-                        list.push_back(
-                            {{"id", id}, {"section", m.id}, {"lesson", l.id}, {"position", position}});
+                    if (unit_of(lesson.id) == id)
+                        list.push_back({{"id", id}, {"section", section.id}, {"lesson", lesson.id},
+                            {"position", position}});
                 }
             }
         });
@@ -471,12 +475,12 @@ private:
     {
         return serve_by_ids(request, "lessons", [this](std::int64_t id, nlohmann::ordered_json& list) {
             for (const auto& m : modules)
-                for (const auto& l : m.lessons) {
-                    if (l.id != id)
+                for (const auto& lesson : m.lessons) {
+                    if (lesson.id != id)
                         continue;
                     auto steps_list = nlohmann::ordered_json::array();
-                    if (!l.hidden)
-                        for (const auto& s : l.steps)
+                    if (!lesson.hidden)
+                        for (const auto& s : lesson.steps)
                             steps_list.push_back(s.id);
                     list.push_back({{"id", id}, {"steps", steps_list}, {"is_blank", false},
                         {"title", "Lesson " + std::to_string(id)}});
@@ -491,15 +495,15 @@ private:
                 return http::response::html(500, "<h1>Server Error (500)</h1>");
         return serve_by_ids(request, "steps", [this](std::int64_t id, nlohmann::ordered_json& list) {
             for (const auto& m : modules)
-                for (const auto& l : m.lessons) {
+                for (const auto& lesson : m.lessons) {
                     int position = 0;
-                    for (const auto& s : l.steps) {
+                    for (const auto& step : lesson.steps) {
                         ++position;
-                        if (s.id == id)
-                            list.push_back({{"id", id}, {"lesson", l.id}, {"position", position},
-                                {"status", "ready"}, {"has_submissions_restrictions", s.has_limit},
+                        if (step.id == id)
+                            list.push_back({{"id", id}, {"lesson", lesson.id}, {"position", position},
+                                {"status", "ready"}, {"has_submissions_restrictions", step.has_limit},
                                 {"max_submissions_count", 3},
-                                {"block", {{"name", s.block}, {"text", "<p>…</p>"},
+                                {"block", {{"name", step.block}, {"text", "<p>…</p>"},
                                               {"options", nlohmann::json::object()}}}});
                     }
                 }

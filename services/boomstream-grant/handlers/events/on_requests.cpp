@@ -25,17 +25,18 @@ namespace {
 constexpr auto requests_queue = "boomstream-grant.requests";
 
 // The student is at a lesson's page, and either waits for its grant or has a player that did not start.
-void handle_waiting_student(db::transaction& tx, const events::device_reset_requested& e)
+void handle_waiting_student(db::transaction& tx, const events::device_reset_requested& event)
 {
-    const auto reason = load_lesson_request(tx, e.request_id);
+    const auto reason = load_lesson_request(tx, event.request_id);
     const auto priority =
         reason == lesson_request::automatic_repair ? call_priority::backfill : call_priority::fresh;
     if (reason == lesson_request::awaits_grant)
-        finish_buyer_request(tx, e.request_id, true, "Boomstream requests for this lesson were prioritized.");
+        finish_buyer_request(
+            tx, event.request_id, true, "Boomstream requests for this lesson were prioritized.");
     else
-        repair_playback(tx, e.user_id, e.course_id, *e.lesson_id, priority);
-    prioritize_awaited_lessons(tx, {e.user_id});
-    mark_user_dirty(tx, e.user_id, rank_in(priority)); // the grant may not be planned yet
+        repair_playback(tx, event.user_id, event.course_id, *event.lesson_id, priority);
+    prioritize_awaited_lessons(tx, {event.user_id});
+    mark_user_dirty(tx, event.user_id, rank_in(priority)); // the grant may not be planned yet
 }
 
 // The consumer logs it as a dead letter.
@@ -47,19 +48,20 @@ events::verdict reject_unrecorded_request()
     return events::verdict::dead_letter("request was not recorded by web-gateway");
 }
 
-recorded_request recorded_as(const events::grant_requested& e)
+recorded_request recorded_as(const events::grant_requested& event)
 {
-    return {e.request_id, "grant", e.course_id, e.lesson_id, e.user_id};
+    return {event.request_id, "grant", event.course_id, event.lesson_id, event.user_id};
 }
 
-recorded_request recorded_as(const events::grant_revoke_requested& e)
+recorded_request recorded_as(const events::grant_revoke_requested& event)
 {
-    return {e.request_id, "revoke", e.course_id, e.lesson_id, e.user_id};
+    return {event.request_id, "revoke", event.course_id, event.lesson_id, event.user_id};
 }
 
-recorded_request recorded_as(const events::undo_requested& e)
+recorded_request recorded_as(const events::undo_requested& event)
 {
-    return {e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, e.kind != "reset"};
+    return {
+        event.request_id, event.kind, event.course_id, event.lesson_id, event.user_id, event.kind != "reset"};
 }
 
 template <class E>
@@ -67,22 +69,22 @@ struct on_manual_request
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const E& e, events::message_context& context) const
+    async::task<events::verdict> operator()(const E& event, events::message_context& context) const
     {
         const auto message = context.message_id();
-        const auto written = recorded_as(e);
+        const auto written = recorded_as(event);
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
-                receive_request(tx, e.request_id);
+                receive_request(tx, event.request_id);
             return true;
         });
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(written.is_undone ? "request undone" : "manual request received",
-            {{"request_id", e.request_id}, {"kind", written.kind}, {"user_id", e.user_id},
-                {"course_id", e.course_id}, {"lesson_id", e.lesson_id}, {"actor", e.actor}});
+            {{"request_id", event.request_id}, {"kind", written.kind}, {"user_id", event.user_id},
+                {"course_id", event.course_id}, {"lesson_id", event.lesson_id}, {"actor", event.actor}});
         co_return events::verdict::ack();
     }
 };
@@ -92,21 +94,21 @@ struct on_audit_requested
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::audit_requested& e, events::message_context& context) const
+        const events::audit_requested& event, events::message_context& context) const
     {
-        audit_request a;
-        a.request_id = e.request_id;
-        a.course_id = e.course_id;
-        a.dry_run = e.dry_run;
-        a.max_repairs = e.max_repairs;
-        a.actor = e.actor;
+        audit_request request;
+        request.request_id = event.request_id;
+        request.course_id = event.course_id;
+        request.dry_run = event.dry_run;
+        request.max_repairs = event.max_repairs;
+        request.actor = event.actor;
         const auto message = context.message_id();
-        const recorded_request written{e.request_id, "audit", e.course_id};
+        const recorded_request written{event.request_id, "audit", event.course_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
-                add_audit(tx, a);
+                add_audit(tx, request);
             return true;
         });
         co_return is_known ? events::verdict::ack() : reject_unrecorded_request();
@@ -118,32 +120,33 @@ struct on_device_reset_requested
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::device_reset_requested& e, events::message_context& context) const
+        const events::device_reset_requested& event, events::message_context& context) const
     {
-        buyer_request r;
-        r.request_id = e.request_id;
-        r.kind = e.lesson_id ? "playback" : "renew";
-        r.lesson_id = e.lesson_id;
-        r.course_id = e.course_id;
-        r.user_id = e.user_id;
-        r.actor = e.actor;
-        const recorded_request written{e.request_id, "devices", e.course_id, e.lesson_id, e.user_id};
+        buyer_request request;
+        request.request_id = event.request_id;
+        request.kind = event.lesson_id ? "playback" : "renew";
+        request.lesson_id = event.lesson_id;
+        request.course_id = event.course_id;
+        request.user_id = event.user_id;
+        request.actor = event.actor;
+        const recorded_request written{
+            event.request_id, "devices", event.course_id, event.lesson_id, event.user_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
-            if (!add_buyer_request(tx, r))
+            if (!add_buyer_request(tx, request))
                 return true;
-            if (e.lesson_id)
-                handle_waiting_student(tx, e);
-            else if (renew_activations(tx, e.user_id, e.course_id) == 0)
+            if (event.lesson_id)
+                handle_waiting_student(tx, event);
+            else if (renew_activations(tx, event.user_id, event.course_id) == 0)
                 finish_buyer_request(
-                    tx, e.request_id, false, "The student has no Boomstream access in this course.");
+                    tx, event.request_id, false, "The student has no Boomstream access in this course.");
             return true;
         });
         if (!is_known)
             co_return reject_unrecorded_request();
-        context.log.info(e.lesson_id ? "playback failure reported" : "more devices requested",
-            {{"request_id", e.request_id}, {"user_id", e.user_id}, {"course_id", e.course_id}});
+        context.log.info(event.lesson_id ? "playback failure reported" : "more devices requested",
+            {{"request_id", event.request_id}, {"user_id", event.user_id}, {"course_id", event.course_id}});
         co_return events::verdict::ack();
     }
 };
@@ -154,49 +157,50 @@ struct on_buyer_import_requested
     const base::keyring& keys;
 
     async::task<events::verdict> operator()(
-        const events::buyer_import_requested& e, events::message_context& context) const
+        const events::buyer_import_requested& event, events::message_context& context) const
     {
-        buyer_request r;
-        r.request_id = e.request_id;
-        r.kind = e.resolution == "leave" ? "leave" : "take_over";
-        r.course_id = e.course_id;
-        r.actor = e.actor;
-        const auto buyer = base::parse_uuid(e.buyer_id.value_or(""));
-        const auto user = base::parse_uuid(e.user_id.value_or(""));
-        if (e.resolution != "leave" && (!buyer.has_value() || !user.has_value()))
+        buyer_request request;
+        request.request_id = event.request_id;
+        request.kind = event.resolution == "leave" ? "leave" : "take_over";
+        request.course_id = event.course_id;
+        request.actor = event.actor;
+        const auto buyer = base::parse_uuid(event.buyer_id.value_or(""));
+        const auto user = base::parse_uuid(event.user_id.value_or(""));
+        if (event.resolution != "leave" && (!buyer.has_value() || !user.has_value()))
             co_return events::verdict::dead_letter("takeover request lacks a buyer or a student");
         if (user.has_value())
-            r.user_id = *user;
+            request.user_id = *user;
         std::string skip_reason;
-        const recorded_request written{e.request_id, "takeover", e.course_id, std::nullopt, r.user_id};
+        const recorded_request written{
+            event.request_id, "takeover", event.course_id, std::nullopt, request.user_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
-            if (!add_buyer_request(tx, r))
+            if (!add_buyer_request(tx, request))
                 return true;
-            if (e.resolution == "leave") {
-                const auto n = ignore_external_buyers(tx, e.course_id);
-                finish_buyer_request(tx, e.request_id, true, std::to_string(n) + " buyers were ignored.");
+            if (event.resolution == "leave") {
+                const auto n = ignore_external_buyers(tx, event.course_id);
+                finish_buyer_request(tx, event.request_id, true, std::to_string(n) + " buyers were ignored.");
                 return true;
             }
-            buyer_import t;
-            t.external_buyer_id = *buyer;
-            t.user_id = *user;
-            t.keep = e.resolution == "keep";
-            t.request_id = e.request_id;
+            buyer_import imported;
+            imported.external_buyer_id = *buyer;
+            imported.user_id = *user;
+            imported.keep = event.resolution == "keep";
+            imported.request_id = event.request_id;
             skip_reason = "This course is not connected to this site.";
             for (const auto& c : read_courses(tx))
-                if (c.course_id == e.course_id)
-                    skip_reason = import_external_buyer(tx, keys, c, t);
-            finish_buyer_request(
-                tx, e.request_id, skip_reason.empty(), skip_reason.empty() ? "Buyer imported." : skip_reason);
+                if (c.course_id == event.course_id)
+                    skip_reason = import_external_buyer(tx, keys, c, imported);
+            finish_buyer_request(tx, event.request_id, skip_reason.empty(),
+                skip_reason.empty() ? "Buyer imported." : skip_reason);
             return true;
         });
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(
-            "external buyer resolved", {{"request_id", e.request_id}, {"course_id", e.course_id},
-                                           {"resolution", e.resolution}, {"refused", skip_reason}});
+            "external buyer resolved", {{"request_id", event.request_id}, {"course_id", event.course_id},
+                                           {"resolution", event.resolution}, {"refused", skip_reason}});
         co_return events::verdict::ack();
     }
 };

@@ -41,9 +41,9 @@ async::task<bool> add_both_and_check_listed(call_sequence& calls, const test_buy
     }
     try {
         const auto listed = co_await calls.list_buyers();
-        co_return std::ranges::all_of(buyers, [&](const access& b) {
+        co_return std::ranges::all_of(buyers, [&](const access& buyer) {
             return std::ranges::any_of(
-                listed, [&](const listed_buyer& l) { return l.hash.expose() == b.hash.expose(); });
+                listed, [&](const listed_buyer& l) { return l.hash.expose() == buyer.hash.expose(); });
         });
     }
     catch (failed_call& failed) {

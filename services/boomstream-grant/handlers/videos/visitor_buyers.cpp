@@ -16,13 +16,13 @@ constexpr int min_visitors_activations = 1000;
 constexpr int failures_until_reported = 3;
 
 // Where Boomstream states no type, the author has said that it is single.
-std::string validate_subscription(const std::optional<listed_subscription>& s)
+std::string validate_subscription(const std::optional<listed_subscription>& subscription)
 {
-    if (!s)
+    if (!subscription)
         return "not_listed";
-    if (s->type == "group")
+    if (subscription->type == "group")
         return "not_single";
-    return s->bans_devices ? "device_ban" : "";
+    return subscription->bans_devices ? "device_ban" : "";
 }
 
 bool limits_devices(const listed_buyer& visitor)

@@ -131,12 +131,12 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
                 on_unknown_outcome_();
             co_return;
         }
-        catch (const base::dependency_down& e) {
+        catch (const base::dependency_down& error) {
             // The commit is in doubt or failed; the write is idempotent, so retry it. If the daemon stops first,
             // request_deadline passes and the call is retried.
             if (attempt_count == 1)
                 log::warning("could not save Boomstream responses, waiting for the database",
-                    {{"answers", results.size()}, {"error", e.what()}});
+                    {{"answers", results.size()}, {"error", error.what()}});
             if (context_.is_stopping && attempt_count > 3)
                 throw;
         }

@@ -297,10 +297,11 @@ std::vector<base::uuid> buyer_ids_of_kind(const std::vector<finding>& findings, 
 
 } // namespace
 
-void add_audit(db::transaction& tx, const audit_request& a)
+void add_audit(db::transaction& tx, const audit_request& request)
 {
-    tx.exec(insert_audit, a.request_id, a.course_id, a.dry_run, std::max(0, a.max_repairs), a.actor);
-    request_video_checks(tx, a.course_id);
+    tx.exec(insert_audit, request.request_id, request.course_id, request.dry_run,
+        std::max(0, request.max_repairs), request.actor);
+    request_video_checks(tx, request.course_id);
     tx.wake_after_commit(audits_topic);
 }
 
@@ -336,11 +337,11 @@ std::optional<audit_start> claim_next_audit(
         else
             (void)decrypt_api_key(keys, *course, problem);
         if (!problem.empty()) {
-            audit_result e;
-            e.findings = "[]";
-            e.repaired = out.request.repaired;
-            e.failed = problem;
-            finish_audit(tx, out.request, e, 0);
+            audit_result result;
+            result.findings = "[]";
+            result.repaired = out.request.repaired;
+            result.failed = problem;
+            finish_audit(tx, out.request, result, 0);
             continue;
         }
         out.course = *course;
@@ -350,15 +351,15 @@ std::optional<audit_start> claim_next_audit(
     }
 }
 
-bool renew_audit_claim(db::transaction& tx, const audit_request& a, std::chrono::seconds claim)
+bool renew_audit_claim(db::transaction& tx, const audit_request& request, std::chrono::seconds claim)
 {
     const auto seconds = static_cast<std::int64_t>(claim.count());
-    return tx.exec(renew, a.request_id, seconds, a.claim).affected_rows() == 1;
+    return tx.exec(renew, request.request_id, seconds, request.claim).affected_rows() == 1;
 }
 
-bool record_repairs(db::transaction& tx, const audit_request& a, int repairs)
+bool record_repairs(db::transaction& tx, const audit_request& request, int repairs)
 {
-    return tx.exec(add_repairs, a.request_id, repairs, a.claim).affected_rows() == 1;
+    return tx.exec(add_repairs, request.request_id, repairs, request.claim).affected_rows() == 1;
 }
 
 base::time_point read_database_time(db::transaction& tx)
@@ -374,14 +375,14 @@ std::vector<local_buyer> load_local_buyers(db::transaction& tx, const base::keyr
     for (const auto& row : tx.exec(select_local_buyers, subscription, requested_at, course.course_id,
              course.ends_at, key_digest_of(course)))
     {
-        auto b = db::read<local_buyer>(row);
-        auto hash = decrypt_access_code(keys, b.buyer_id, db::get_bytes(row, "hash_ciphertext"));
+        auto buyer = db::read<local_buyer>(row);
+        auto hash = decrypt_access_code(keys, buyer.buyer_id, db::get_bytes(row, "hash_ciphertext"));
         if (!hash.has_value()) {
             ++unreadable;
             continue;
         }
-        b.hash = std::move(*hash);
-        out.push_back(std::move(b));
+        buyer.hash = std::move(*hash);
+        out.push_back(std::move(buyer));
     }
     if (unreadable > 0)
         log::error("could not decrypt access codes of buyers",
@@ -482,37 +483,39 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
     return done;
 }
 
-void finish_audit(db::transaction& tx, const audit_request& a, const audit_result& e, int daily_budget)
+void finish_audit(
+    db::transaction& tx, const audit_request& request, const audit_result& result, int daily_budget)
 {
-    const auto rows = tx.exec(finish, a.request_id, e.missing, e.extra, e.wrong_expiry_count, e.repaired,
-        e.findings, e.failed, a.claim);
+    const auto rows = tx.exec(finish, request.request_id, result.missing, result.extra,
+        result.wrong_expiry_count, result.repaired, result.findings, result.failed, request.claim);
     if (rows.empty())
         return; // the claim expired and another instance took the audit
     events::audit_completed done;
-    done.request_id = a.request_id;
-    done.course_id = a.course_id;
-    done.dry_run = a.dry_run;
-    done.missing = e.missing;
-    done.extra = e.extra;
-    done.wrong_expiry_count = e.wrong_expiry_count;
-    done.repaired = e.repaired;
+    done.request_id = request.request_id;
+    done.course_id = request.course_id;
+    done.dry_run = request.dry_run;
+    done.missing = result.missing;
+    done.extra = result.extra;
+    done.wrong_expiry_count = result.wrong_expiry_count;
+    done.repaired = result.repaired;
     done.finished_at = get<base::time_point>(rows[0], "finished_at");
     outbox::add(tx, service_name, done);
-    if (!e.failed) {
-        delete_obsolete_findings(tx, a.course_id); // an event may have been lost
+    if (!result.failed) {
+        delete_obsolete_findings(tx, request.course_id); // an event may have been lost
         const int still_missing =
-            e.still_missing +
-            (e.repaired > 0 ? get<int>(tx.exec(count_lost_again, a.course_id, a.request_id)[0], "buyers")
-                            : 0);
+            result.still_missing +
+            (result.repaired > 0
+                    ? get<int>(tx.exec(count_lost_again, request.course_id, request.request_id)[0], "buyers")
+                    : 0);
         if (still_missing == 0)
-            tx.exec(delete_missing, a.course_id);
-        else if (!a.dry_run || !a.daily || daily_budget == 0) // else the repair follows at once
-            tx.exec(record_missing, a.course_id, still_missing);
+            tx.exec(delete_missing, request.course_id);
+        else if (!request.dry_run || !request.daily || daily_budget == 0) // else the repair follows at once
+            tx.exec(record_missing, request.course_id, still_missing);
     }
-    if (a.daily && a.dry_run && !e.failed && daily_budget > 0 &&
-        e.missing + e.extra + e.wrong_expiry_count > 0)
+    if (request.daily && request.dry_run && !result.failed && daily_budget > 0 &&
+        result.missing + result.extra + result.wrong_expiry_count > 0)
     {
-        tx.exec(insert_daily_repair, base::new_uuid(), a.request_id, daily_budget);
+        tx.exec(insert_daily_repair, base::new_uuid(), request.request_id, daily_budget);
         tx.wake_after_commit(audits_topic);
     }
 }

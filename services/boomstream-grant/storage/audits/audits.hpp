@@ -32,7 +32,7 @@ struct audit_request
 };
 
 // Idempotent by request id.
-void add_audit(db::transaction& tx, const audit_request& a);
+void add_audit(db::transaction& tx, const audit_request& request);
 
 // Adds a dry run for each connected course that had no daily audit since yesterday, except on the course's
 // first day.
@@ -49,7 +49,7 @@ struct audit_start
 std::optional<audit_start> claim_next_audit(
     db::transaction& tx, const base::keyring& keys, std::chrono::seconds claim);
 // False: the claim expired and another instance holds the audit.
-bool renew_audit_claim(db::transaction& tx, const audit_request& a, std::chrono::seconds claim);
+bool renew_audit_claim(db::transaction& tx, const audit_request& request, std::chrono::seconds claim);
 
 // The database's clock. Read it before requesting Boomstream's list: only buyers settled before that time are
 // compared.
@@ -93,7 +93,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
 
 // Call it in the transaction of the repairs, so that an audit restarted after a crash has only the rest of
 // its budget. False: the claim expired, and the repairs must not be committed.
-bool record_repairs(db::transaction& tx, const audit_request& a, int repairs);
+bool record_repairs(db::transaction& tx, const audit_request& request, int repairs);
 
 struct audit_result
 {
@@ -104,7 +104,8 @@ struct audit_result
 };
 // Stores the result and publishes audit_completed. A daily dry run with findings schedules an audit that
 // repairs them.
-void finish_audit(db::transaction& tx, const audit_request& a, const audit_result& e, int daily_budget);
+void finish_audit(
+    db::transaction& tx, const audit_request& request, const audit_result& result, int daily_budget);
 
 // Whether the list of this subscription may be read now; true starts its 5 s rate limit.
 bool acquire_list_permit(db::transaction& tx, const std::string& subscription);

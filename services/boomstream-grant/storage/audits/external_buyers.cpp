@@ -143,18 +143,18 @@ void save_external_buyers(db::transaction& tx, const base::keyring& keys, std::i
     std::vector<std::string> hmacs, boxes, emails;
     std::vector<std::optional<base::time_point>> ends;
     std::vector<std::int64_t> left;
-    for (const auto& f : findings) {
-        if (f.external == nullptr)
+    for (const auto& finding : findings) {
+        if (finding.external == nullptr)
             continue;
-        auto hmac = keys.hmac("foreign_buyer", f.external->hash.expose());
+        auto hmac = keys.hmac("foreign_buyer", finding.external->hash.expose());
         there.insert(hmac);
         ids.push_back(base::new_uuid());
         const auto row = base::to_string(ids.back());
-        boxes.push_back(keys.encrypt(encryption_context(row), f.external->hash));
+        boxes.push_back(keys.encrypt(encryption_context(row), finding.external->hash));
         hmacs.push_back(std::move(hmac));
-        emails.push_back(f.email);
-        ends.push_back(f.external->ends_at);
-        left.push_back(f.external->activations_left.value_or(-1));
+        emails.push_back(finding.email);
+        ends.push_back(finding.external->ends_at);
+        left.push_back(finding.external->activations_left.value_or(-1));
     }
     std::vector<base::uuid> gone;
     for (const auto& row : tx.exec(select_external_buyers, subscription))
@@ -173,18 +173,18 @@ int ignore_external_buyers(db::transaction& tx, std::int64_t course_id)
 }
 
 std::string import_external_buyer(
-    db::transaction& tx, const base::keyring& keys, const course_row& course, const buyer_import& t)
+    db::transaction& tx, const base::keyring& keys, const course_row& course, const buyer_import& request)
 {
-    tx.exec(insert_student, t.user_id);
-    const auto student = tx.exec(lock_student, t.user_id);
+    tx.exec(insert_student, request.user_id);
+    const auto student = tx.exec(lock_student, request.user_id);
     if (student.empty())
         return std::string(texts::say("The student was not found."));
-    const auto found = tx.exec(select_one, t.external_buyer_id, course.course_id, t.user_id);
+    const auto found = tx.exec(select_one, request.external_buyer_id, course.course_id, request.user_id);
     if (found.empty())
         return std::string(
             texts::say("This buyer is no longer listed in Boomstream or has already been imported."));
     const auto subscription = get<std::string>(found[0], "subscription_code");
-    const auto row = base::to_string(t.external_buyer_id);
+    const auto row = base::to_string(request.external_buyer_id);
     const auto hash = keys.decrypt(encryption_context(row), db::get_bytes(found[0], "hash_ciphertext"));
     if (!hash.has_value())
         return std::string(
@@ -194,10 +194,10 @@ std::string import_external_buyer(
     std::string media;
     bool is_open = false;
     std::vector<std::int64_t> lessons;
-    for (const auto& l : tx.exec(select_lessons, course.course_id, subscription, t.user_id)) {
-        media = get<std::string>(l, "boom_media");
-        is_open = is_open || get<bool>(l, "is_open");
-        lessons.push_back(get<std::int64_t>(l, "lesson_id"));
+    for (const auto& lesson : tx.exec(select_lessons, course.course_id, subscription, request.user_id)) {
+        media = get<std::string>(lesson, "boom_media");
+        is_open = is_open || get<bool>(lesson, "is_open");
+        lessons.push_back(get<std::int64_t>(lesson, "lesson_id"));
     }
     if (lessons.empty())
         return std::string(texts::say("No lesson in this course uses this subscription."));
@@ -205,14 +205,14 @@ std::string import_external_buyer(
     // the next plan deletes it.
     const auto videos = get<std::vector<std::string>>(found[0], "single_videos");
     const std::string scope = videos.size() == 1 ? videos.front() : whole_group;
-    if (t.keep && !videos.empty() && lessons.size() > 1)
+    if (request.keep && !videos.empty() && lessons.size() > 1)
         return std::string(texts::say(
             "Boomstream does not report which video this buyer can watch. Unlock that lesson manually, then "
             "apply the access rules."));
 
     const auto hmac = hmac_of_code(keys, *hash);
-    const bool is_own =
-        get<bool>(tx.exec(is_students_own, t.user_id, subscription, db::bytea_param(hmac))[0], "is_own");
+    const bool is_own = get<bool>(
+        tx.exec(is_students_own, request.user_id, subscription, db::bytea_param(hmac))[0], "is_own");
     if (!is_own && get<bool>(found[0], "has_coming"))
         return std::string(texts::say(
             "Access to this subscription is still being granted to the student. Import this buyer when that "
@@ -221,16 +221,16 @@ std::string import_external_buyer(
         const auto buyer_id = base::new_uuid();
         const bool has_own = get<bool>(found[0], "has_own"); // then the external buyer is a duplicate
         const auto until = get_optional<base::time_point>(found[0], "ends_at").value_or(no_expiry_date());
-        tx.exec(insert_imported, buyer_id, t.user_id, course.course_id, subscription, media,
+        tx.exec(insert_imported, buyer_id, request.user_id, course.course_id, subscription, media,
             has_own ? buyer_state::closing : buyer_state::live,
             db::bytea_param(encrypt_access_code(keys, buyer_id, *hash)), db::bytea_param(hmac),
             course.ends_at, until, get_optional<int>(found[0], "activations_left"), scope);
     }
-    tx.exec(delete_external, std::vector<base::uuid>{t.external_buyer_id});
+    tx.exec(delete_external, std::vector<base::uuid>{request.external_buyer_id});
 
-    if (t.keep && !is_open)
-        tx.exec(insert_kept_unlocks, t.user_id, course.course_id, lessons, t.request_id);
-    mark_user_dirty(tx, t.user_id, student_rank::single_change);
+    if (request.keep && !is_open)
+        tx.exec(insert_kept_unlocks, request.user_id, course.course_id, lessons, request.request_id);
+    mark_user_dirty(tx, request.user_id, student_rank::single_change);
     return {};
 }
 

@@ -37,6 +37,6 @@ struct buyer_import
 // the buyer. If the buyer's code is not the student's, the student first gets a buyer with their own code, and then
 // the old buyer is deleted. Returns the reason for a rejection, for people; empty on success. Locks the student.
 std::string import_external_buyer(
-    db::transaction& tx, const base::keyring& keys, const course_row& course, const buyer_import& t);
+    db::transaction& tx, const base::keyring& keys, const course_row& course, const buyer_import& request);
 
 } // namespace coursegate::boomstream_grant

@@ -113,13 +113,13 @@ void record_activations(
             left.emplace(t.hash.expose(), *t.activations_left);
     std::vector<base::uuid> ids, students;
     std::vector<std::int64_t> numbers;
-    for (const auto& b : ours) {
-        const auto now = left.find(b.hash.expose());
-        if (b.state != buyer_state::live || !b.settled || now == left.end() ||
-            b.activations_left == now->second)
+    for (const auto& buyer : ours) {
+        const auto now = left.find(buyer.hash.expose());
+        if (buyer.state != buyer_state::live || !buyer.settled || now == left.end() ||
+            buyer.activations_left == now->second)
             continue;
-        ids.push_back(b.buyer_id);
-        students.push_back(b.user_id);
+        ids.push_back(buyer.buyer_id);
+        students.push_back(buyer.user_id);
         numbers.push_back(now->second);
     }
     if (ids.empty())
@@ -171,10 +171,10 @@ void save_device_limit(db::transaction& tx, const std::string& subscription, int
 int renew_activations(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
     tx.exec(lock_students, std::vector<base::uuid>{user_id});
-    const auto n = static_cast<int>(tx.exec(renew_buyers, user_id, course_id).affected_rows());
-    if (n > 0)
+    const auto renewed_count = static_cast<int>(tx.exec(renew_buyers, user_id, course_id).affected_rows());
+    if (renewed_count > 0)
         tx.wake_after_commit(fresh_topic);
-    return n;
+    return renewed_count;
 }
 
 } // namespace coursegate::boomstream_grant

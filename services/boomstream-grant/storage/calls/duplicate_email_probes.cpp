@@ -121,23 +121,24 @@ bool is_email_probe_due_soon(db::transaction& tx)
     return !tx.exec(select_probe_due_soon).empty();
 }
 
-bool renew_email_probe_claim(db::transaction& tx, const email_probe& t, std::chrono::milliseconds claim)
+bool renew_email_probe_claim(db::transaction& tx, const email_probe& probe, std::chrono::milliseconds claim)
 {
-    return tx.exec(extend_probe_claim, t.course_id, t.subscription_code, t.claim_count,
+    return tx.exec(extend_probe_claim, probe.course_id, probe.subscription_code, probe.claim_count,
                  std::int64_t{claim.count()})
                .affected_rows() == 1;
 }
 
-void save_email_probe_result(db::transaction& tx, const email_probe& t, bool allows_duplicate_email)
+void save_email_probe_result(db::transaction& tx, const email_probe& probe, bool allows_duplicate_email)
 {
-    tx.exec(store_result, t.course_id, t.subscription_code, t.claim_count, allows_duplicate_email);
+    tx.exec(
+        store_result, probe.course_id, probe.subscription_code, probe.claim_count, allows_duplicate_email);
 }
 
 void release_email_probe(
-    db::transaction& tx, const email_probe& t, std::optional<std::chrono::milliseconds> again)
+    db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> again)
 {
     const auto ms = again ? std::optional<std::int64_t>(again->count()) : std::nullopt;
-    tx.exec(end_attempt, t.course_id, t.subscription_code, t.claim_count, t.failures, ms);
+    tx.exec(end_attempt, probe.course_id, probe.subscription_code, probe.claim_count, probe.failures, ms);
 }
 
 void wake_email_probes(db::transaction& tx)

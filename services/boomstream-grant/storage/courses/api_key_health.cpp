@@ -205,11 +205,11 @@ void flag_unreadable_api_keys(
 {
     std::vector<std::int64_t> all;
     std::map<std::int64_t, texts::phrase> problems;
-    for (const auto& c : courses) {
-        all.push_back(c.course_id);
+    for (const auto& course : courses) {
+        all.push_back(course.course_id);
         std::string problem;
-        if (decrypt_api_key(keys, c, problem).empty())
-            problems[c.course_id] = texts::phrase(problem);
+        if (decrypt_api_key(keys, course, problem).empty())
+            problems[course.course_id] = texts::phrase(problem);
     }
     if (!all.empty())
         tx.exec(make_rows, all);
@@ -231,16 +231,16 @@ std::vector<key_probe> claim_key_probes(
             courses.begin(), courses.end(), [&](const course_row& c) { return c.course_id == id; });
         if (course == courses.end())
             continue;
-        key_probe p;
-        p.course_id = id;
-        p.was_bad = get<bool>(row, "was_bad");
+        key_probe probe;
+        probe.course_id = id;
+        probe.was_bad = get<bool>(row, "was_bad");
         std::string problem;
-        p.api_key = decrypt_api_key(keys, *course, problem);
-        if (p.api_key.empty())
+        probe.api_key = decrypt_api_key(keys, *course, problem);
+        if (probe.api_key.empty())
             continue; // setting a key publishes course_connected, which probes at once
-        p.subscription = get_optional<std::string>(row, "subscription_code")
-                             .value_or(course->default_subscription.value_or(""));
-        out.push_back(std::move(p));
+        probe.subscription = get_optional<std::string>(row, "subscription_code")
+                                 .value_or(course->default_subscription.value_or(""));
+        out.push_back(std::move(probe));
     }
     return out;
 }

@@ -131,12 +131,12 @@ std::vector<course_row> parse_course_rows(const pqxx::result& rows)
 {
     std::vector<course_row> out;
     for (const auto& row : rows) {
-        auto c = db::read<course_row>(row);
-        c.ends_at = get_optional<base::time_point>(row, "access_until").value_or(no_expiry_date());
+        auto course = db::read<course_row>(row);
+        course.ends_at = get_optional<base::time_point>(row, "access_until").value_or(no_expiry_date());
         if (!row["boomstream_api_key_ciphertext"].is_null())
-            c.api_key_box = db::get_bytes(row, "boomstream_api_key_ciphertext");
-        c.reserved = courses::read_reservation(row);
-        out.push_back(std::move(c));
+            course.api_key_box = db::get_bytes(row, "boomstream_api_key_ciphertext");
+        course.reserved = courses::read_reservation(row);
+        out.push_back(std::move(course));
     }
     return out;
 }

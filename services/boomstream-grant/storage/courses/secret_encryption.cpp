@@ -48,13 +48,14 @@ base::secret decrypt_api_key(const base::keyring& keys, const course_row& course
 writable_courses decrypt_writable_keys(const base::keyring& keys, const std::vector<course_row>& courses)
 {
     writable_courses out;
-    for (const auto& c : courses) {
+    for (const auto& course : courses) {
         std::string problem;
-        auto key = c.key_works && !c.writes_paused ? decrypt_api_key(keys, c, problem) : base::secret();
+        auto key = course.key_works && !course.writes_paused ? decrypt_api_key(keys, course, problem)
+                                                             : base::secret();
         if (key.empty())
             continue;
-        out.ids.push_back(c.course_id);
-        out.api_keys.emplace(c.course_id, std::move(key));
+        out.ids.push_back(course.course_id);
+        out.api_keys.emplace(course.course_id, std::move(key));
     }
     return out;
 }

@@ -79,15 +79,17 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
     std::int64_t course_id, int boom_code_version, const std::string& purpose)
 {
     base::secret chosen;
-    for (const auto& k : known) {
-        if (k.boom_code_version != boom_code_version || k.purpose != purpose)
+    for (const auto& existing : known) {
+        if (existing.boom_code_version != boom_code_version || existing.purpose != purpose)
             continue;
         const bool same_project =
-            k.course_id == course_id ||
-            (!project_of(course_id).empty() && project_of(k.course_id) == project_of(course_id));
+            existing.course_id == course_id ||
+            (!project_of(course_id).empty() && project_of(existing.course_id) == project_of(course_id));
         if (!same_project)
             continue;
-        if (auto code = decrypt_access_code(keys_, k.buyer_id, k.box); code.has_value() && !code->empty()) {
+        if (auto code = decrypt_access_code(keys_, existing.buyer_id, existing.box);
+            code.has_value() && !code->empty())
+        {
             chosen = std::move(*code);
             break;
         }

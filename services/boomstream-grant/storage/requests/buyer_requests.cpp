@@ -37,9 +37,10 @@ constexpr db::statement purge{"access.purge",
 
 } // namespace
 
-bool add_buyer_request(db::transaction& tx, const buyer_request& r)
+bool add_buyer_request(db::transaction& tx, const buyer_request& request)
 {
-    return tx.exec(insert_buyer_request, r.request_id, r.kind, r.course_id, r.user_id, r.actor, r.lesson_id)
+    return tx.exec(insert_buyer_request, request.request_id, request.kind, request.course_id, request.user_id,
+                 request.actor, request.lesson_id)
                .affected_rows() == 1;
 }
 

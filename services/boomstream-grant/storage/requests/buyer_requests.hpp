@@ -24,7 +24,7 @@ struct buyer_request
 
 // False: the request already exists. finish_buyer_request() ends a request at once, with `detail` as its
 // outcome.
-bool add_buyer_request(db::transaction& tx, const buyer_request& r);
+bool add_buyer_request(db::transaction& tx, const buyer_request& request);
 void finish_buyer_request(
     db::transaction& tx, const base::uuid& request_id, bool is_done, const std::string& detail);
 

@@ -23,10 +23,10 @@ constexpr db::statement select_recorded{"accounts.select_recorded", R"(
 
 } // namespace
 
-bool is_request_recorded(db::transaction& tx, const recorded_request& r)
+bool is_request_recorded(db::transaction& tx, const recorded_request& request)
 {
-    return db::get<bool>(
-        tx.exec(select_recorded, r.request_id, r.kind, r.course_id, r.lesson_id, r.user_id, r.is_undone)[0],
+    return db::get<bool>(tx.exec(select_recorded, request.request_id, request.kind, request.course_id,
+                             request.lesson_id, request.user_id, request.is_undone)[0],
         "is_there");
 }
 

@@ -22,6 +22,6 @@ struct recorded_request
 };
 
 // Whether web-gateway has stored exactly this request.
-bool is_request_recorded(db::transaction& tx, const recorded_request& r);
+bool is_request_recorded(db::transaction& tx, const recorded_request& request);
 
 } // namespace coursegate::boomstream_grant

@@ -143,12 +143,13 @@ std::optional<free_video> claim_next_free_video(
     const auto rows = tx.exec(claim_free_video, writable.ids, std::int64_t{claim.count()});
     if (rows.empty())
         return std::nullopt;
-    auto v = db::read<free_video>(rows[0]);
-    v.api_key = writable.api_keys.at(v.course_id);
-    if (v.is_wanted)
-        tx.exec(add_visitor, v.free_video_id, unused_code(tx, keys).expose());
-    v.visitors = db::read_all<visitor_buyer>(tx.exec(select_visitors, v.free_video_id, v.is_wanted));
-    return v;
+    auto video = db::read<free_video>(rows[0]);
+    video.api_key = writable.api_keys.at(video.course_id);
+    if (video.is_wanted)
+        tx.exec(add_visitor, video.free_video_id, unused_code(tx, keys).expose());
+    video.visitors =
+        db::read_all<visitor_buyer>(tx.exec(select_visitors, video.free_video_id, video.is_wanted));
+    return video;
 }
 
 bool is_free_video_due_soon(db::transaction& tx)
@@ -156,31 +157,32 @@ bool is_free_video_due_soon(db::transaction& tx)
     return !tx.exec(select_video_due_soon).empty();
 }
 
-bool renew_free_video_claim(db::transaction& tx, const free_video& v, std::chrono::milliseconds claim)
+bool renew_free_video_claim(db::transaction& tx, const free_video& video, std::chrono::milliseconds claim)
 {
-    return tx.exec(renew_claim, v.free_video_id, v.claim_count, std::int64_t{claim.count()})
+    return tx.exec(renew_claim, video.free_video_id, video.claim_count, std::int64_t{claim.count()})
                .affected_rows() == 1;
 }
 
-void set_visitor_live(db::transaction& tx, const free_video& v, const std::string& hash, bool is_live)
+void set_visitor_live(db::transaction& tx, const free_video& video, const std::string& hash, bool is_live)
 {
-    tx.exec(update_visitor, v.free_video_id, hash, is_live);
+    tx.exec(update_visitor, video.free_video_id, hash, is_live);
 }
 
-void delete_visitor_buyer(db::transaction& tx, const free_video& v, const std::string& hash)
+void delete_visitor_buyer(db::transaction& tx, const free_video& video, const std::string& hash)
 {
-    tx.exec(delete_visitor, v.free_video_id, hash);
+    tx.exec(delete_visitor, video.free_video_id, hash);
 }
 
-void record_free_video_done(db::transaction& tx, const free_video& v)
+void record_free_video_done(db::transaction& tx, const free_video& video)
 {
-    tx.exec(record_done, v.free_video_id, v.claim_count);
+    tx.exec(record_done, video.free_video_id, video.claim_count);
 }
 
-void record_free_video_failed(db::transaction& tx, const free_video& v, const std::string& problem,
+void record_free_video_failed(db::transaction& tx, const free_video& video, const std::string& problem,
     const std::string& detail, std::chrono::milliseconds again)
 {
-    tx.exec(record_failure, v.free_video_id, v.claim_count, problem, detail, std::int64_t{again.count()});
+    tx.exec(
+        record_failure, video.free_video_id, video.claim_count, problem, detail, std::int64_t{again.count()});
 }
 
 void wake_free_videos(db::transaction& tx)

@@ -52,16 +52,16 @@ std::optional<free_video> claim_next_free_video(
 bool is_free_video_due_soon(db::transaction& tx);
 
 // False: another instance has the video now, or writes were paused.
-bool renew_free_video_claim(db::transaction& tx, const free_video& v, std::chrono::milliseconds claim);
+bool renew_free_video_claim(db::transaction& tx, const free_video& video, std::chrono::milliseconds claim);
 
 // Pages give out a code only while it is live.
-void set_visitor_live(db::transaction& tx, const free_video& v, const std::string& hash, bool is_live);
-void delete_visitor_buyer(db::transaction& tx, const free_video& v, const std::string& hash);
+void set_visitor_live(db::transaction& tx, const free_video& video, const std::string& hash, bool is_live);
+void delete_visitor_buyer(db::transaction& tx, const free_video& video, const std::string& hash);
 
 // These two end the claim, and change nothing if it was lost. `problem` is a value allowed by the table's check, or
 // empty if it is too early to notify the author.
-void record_free_video_done(db::transaction& tx, const free_video& v);
-void record_free_video_failed(db::transaction& tx, const free_video& v, const std::string& problem,
+void record_free_video_done(db::transaction& tx, const free_video& video);
+void record_free_video_failed(db::transaction& tx, const free_video& video, const std::string& problem,
     const std::string& detail, std::chrono::milliseconds again);
 
 // Wakes this process's loop for them after the commit.

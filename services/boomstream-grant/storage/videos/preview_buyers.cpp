@@ -110,36 +110,37 @@ std::optional<preview_buyer> claim_next_preview_buyer(
         const auto rows = tx.exec(claim_preview_buyer, writable.ids, std::int64_t{claim.count()});
         if (rows.empty())
             return std::nullopt;
-        auto b = db::read<preview_buyer>(rows[0]);
-        const auto row = base::to_string(b.preview_id);
+        auto buyer = db::read<preview_buyer>(rows[0]);
+        const auto row = base::to_string(buyer.preview_id);
         auto hash = keys.decrypt(
             {"access.preview_buyers", "hash_ciphertext", row}, db::get_bytes(rows[0], "hash_ciphertext"));
         if (!hash.has_value())
             continue; // it is due again when the claim expires
-        b.hash = std::move(*hash);
-        b.api_key = writable.api_keys.at(b.course_id);
-        return b;
+        buyer.hash = std::move(*hash);
+        buyer.api_key = writable.api_keys.at(buyer.course_id);
+        return buyer;
     }
 }
 
-bool renew_preview_claim(db::transaction& tx, const preview_buyer& b, std::chrono::milliseconds claim)
+bool renew_preview_claim(db::transaction& tx, const preview_buyer& buyer, std::chrono::milliseconds claim)
 {
-    return tx.exec(extend_preview_claim, b.preview_id, b.claim_count, std::int64_t{claim.count()})
+    return tx.exec(extend_preview_claim, buyer.preview_id, buyer.claim_count, std::int64_t{claim.count()})
                .affected_rows() == 1;
 }
 
-void record_preview_call_done(db::transaction& tx, const preview_buyer& b)
+void record_preview_call_done(db::transaction& tx, const preview_buyer& buyer)
 {
-    if (b.is_wanted)
-        tx.exec(mark_preview_live, b.preview_id, b.claim_count);
+    if (buyer.is_wanted)
+        tx.exec(mark_preview_live, buyer.preview_id, buyer.claim_count);
     else
-        tx.exec(delete_preview_buyer, b.preview_id, b.claim_count);
+        tx.exec(delete_preview_buyer, buyer.preview_id, buyer.claim_count);
 }
 
-void record_preview_call_rejected(
-    db::transaction& tx, const preview_buyer& b, const std::string& error, std::chrono::milliseconds retry_in)
+void record_preview_call_rejected(db::transaction& tx, const preview_buyer& buyer, const std::string& error,
+    std::chrono::milliseconds retry_in)
 {
-    tx.exec(mark_preview_rejected, b.preview_id, b.claim_count, error, std::int64_t{retry_in.count()});
+    tx.exec(
+        mark_preview_rejected, buyer.preview_id, buyer.claim_count, error, std::int64_t{retry_in.count()});
 }
 
 } // namespace coursegate::boomstream_grant

@@ -37,11 +37,11 @@ std::optional<preview_buyer> claim_next_preview_buyer(
     db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim);
 
 // False: another instance has the buyer now, or writes were paused.
-bool renew_preview_claim(db::transaction& tx, const preview_buyer& b, std::chrono::milliseconds claim);
+bool renew_preview_claim(db::transaction& tx, const preview_buyer& buyer, std::chrono::milliseconds claim);
 
 // These two change nothing if the claim was lost.
-void record_preview_call_done(db::transaction& tx, const preview_buyer& b);
-void record_preview_call_rejected(db::transaction& tx, const preview_buyer& b, const std::string& error,
+void record_preview_call_done(db::transaction& tx, const preview_buyer& buyer);
+void record_preview_call_rejected(db::transaction& tx, const preview_buyer& buyer, const std::string& error,
     std::chrono::milliseconds retry_in);
 
 } // namespace coursegate::boomstream_grant

@@ -23,14 +23,14 @@ std::vector<review_topic> group_into_topics(const std::vector<lesson_result>& re
     for (const auto& r : results)
         remaining += r.asked;
     std::vector<review_topic> out(1);
-    for (const auto& r : results) {
+    for (const auto& result : results) {
         if (std::min(out.back().asked, remaining) >= min_topic_questions)
             out.push_back({out.size()});
-        remaining -= r.asked;
-        out.back().asked += r.asked;
-        out.back().missed += r.missed;
-        if (r.lesson_id != 0)
-            out.back().lessons.push_back(r);
+        remaining -= result.asked;
+        out.back().asked += result.asked;
+        out.back().missed += result.missed;
+        if (result.lesson_id != 0)
+            out.back().lessons.push_back(result);
     }
     return out;
 }

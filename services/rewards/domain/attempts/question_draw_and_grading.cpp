@@ -47,12 +47,13 @@ bool is_correct_answer(const question& to, const student_answer& given)
     if (given.empty())
         return false;
     if (to.kind == question_kind::text)
-        return std::ranges::any_of(to.options,
-            [&](const option& o) { return is_same_text(given.text, o.text, to.is_case_sensitive); });
+        return std::ranges::any_of(to.options, [&](const option& option) {
+            return is_same_text(given.text, option.text, to.is_case_sensitive);
+        });
     if (to.kind == question_kind::number)
         return std::ranges::any_of(number_readings(given.text), [&](const auto& reading) {
-            return std::ranges::any_of(
-                to.options, [&](const option& o) { return is_same_number(reading, o.text, o.tolerance); });
+            return std::ranges::any_of(to.options,
+                [&](const option& option) { return is_same_number(reading, option.text, option.tolerance); });
         });
     std::vector<std::int64_t> right;
     for (std::size_t i = 0; i < to.options.size(); ++i)

@@ -74,8 +74,9 @@ struct exam_taker
 
     bool has_passed() const
     {
-        return std::ranges::any_of(
-            attempts, [](const exam_attempt& s) { return !s.is_preview && s.is_passed.value_or(false); });
+        return std::ranges::any_of(attempts, [](const exam_attempt& attempt) {
+            return !attempt.is_preview && attempt.is_passed.value_or(false);
+        });
     }
 
     attempt_blocker start_blocker() const

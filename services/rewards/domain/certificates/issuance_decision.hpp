@@ -34,9 +34,9 @@ enum class issuance_action
     record_order, // its order was refunded, but another order covers it, or it is free now
 };
 
-issuance_action next_issuance_action(const certificate_template& d, const issuance_state& c);
+issuance_action next_issuance_action(const certificate_template& definition, const issuance_state& student);
 
 // True if the person had finished before the template was enabled, or before the course was connected.
-bool finished_before_enabled(const certificate_template& d, const issuance_state& c);
+bool finished_before_enabled(const certificate_template& definition, const issuance_state& student);
 
 } // namespace coursegate::rewards

@@ -19,11 +19,11 @@ std::size_t count_characters(std::string_view text)
     return static_cast<std::size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xC0) != 0x80; }));
 }
 
-bool has_finished_courses(const candidate& c)
+bool has_finished_courses(const candidate& student)
 {
     // Without any pass the account has lost the Stepik id by which it had earned the certificate.
-    return !c.courses.empty() && std::ranges::all_of(c.courses, [&](const course_progress& p) {
-        return courses::is_finished(p.passed, p.passable) || (c.has_earned && p.passed > 0);
+    return !student.courses.empty() && std::ranges::all_of(student.courses, [&](const course_progress& p) {
+        return courses::is_finished(p.passed, p.passable) || (student.has_earned && p.passed > 0);
     });
 }
 
@@ -38,38 +38,40 @@ std::vector<std::string> requirement_names(const std::vector<requirement>& all)
     return out;
 }
 
-std::vector<requirement> missing_requirements(const certificate_template& d, const candidate& c)
+std::vector<requirement> missing_requirements(
+    const certificate_template& definition, const candidate& student)
 {
-    if (c.is_excluded)
+    if (student.is_excluded)
         return {requirement::student};
     std::vector<requirement> out;
-    if (!has_finished_courses(c))
+    if (!has_finished_courses(student))
         out.push_back(requirement::lessons);
-    if (!c.user_id)
+    if (!student.user_id)
         out.push_back(requirement::account);
-    if (d.exam_id && !c.exam)
+    if (definition.exam_id && !student.exam)
         out.push_back(requirement::exam);
-    if (d.is_sold && !c.order_id)
+    if (definition.is_sold && !student.order_id)
         out.push_back(requirement::purchase);
-    if (c.user_id && !is_valid_holder_name(c.name))
+    if (student.user_id && !is_valid_holder_name(student.name))
         out.push_back(requirement::name);
     return out;
 }
 
-void update_longest_name(issuance_forecast& f, const std::string& name)
+void update_longest_name(issuance_forecast& forecast, const std::string& name)
 {
-    if (count_characters(name) > count_characters(f.longest_name) && is_valid_holder_name(name))
-        f.longest_name = name;
+    if (count_characters(name) > count_characters(forecast.longest_name) && is_valid_holder_name(name))
+        forecast.longest_name = name;
 }
 
-issuance_forecast compute_issuance_forecast(const certificate_template& d, const std::vector<candidate>& all)
+issuance_forecast compute_issuance_forecast(
+    const certificate_template& definition, const std::vector<candidate>& all)
 {
     issuance_forecast out;
-    for (const auto& c : all) {
-        if (!c.is_excluded)
-            update_longest_name(out, c.name);
-        const auto missing = missing_requirements(d, c);
-        if (c.has_certificate)
+    for (const auto& student : all) {
+        if (!student.is_excluded)
+            update_longest_name(out, student.name);
+        const auto missing = missing_requirements(definition, student);
+        if (student.has_certificate)
             ++out.already;
         else if (missing.empty())
             ++out.at_once;

@@ -59,7 +59,8 @@ struct candidate
 
 // Empty: the certificate can be issued. A person who is excluded lacks `student` alone. A person without an account
 // does not lack `name`, because the account may bring one.
-std::vector<requirement> missing_requirements(const certificate_template& d, const candidate& c);
+std::vector<requirement> missing_requirements(
+    const certificate_template& definition, const candidate& student);
 
 // What enabling a template would do now. Each person is in one count, by the first thing that is missing.
 struct issuance_forecast
@@ -75,10 +76,11 @@ struct issuance_forecast
 };
 
 // Makes `name` the forecast's longest name if it is longer, and is valid for a certificate.
-void update_longest_name(issuance_forecast& f, const std::string& name);
+void update_longest_name(issuance_forecast& forecast, const std::string& name);
 
 // Fills everything but `unfinishable`.
-issuance_forecast compute_issuance_forecast(const certificate_template& d, const std::vector<candidate>& all);
+issuance_forecast compute_issuance_forecast(
+    const certificate_template& definition, const std::vector<candidate>& all);
 
 // Validates a holder's name: at most 100 characters, which are letters, spaces, hyphens, apostrophes and full stops.
 // Returns the name cleaned. Throws site::request_error naming `field`.

@@ -62,7 +62,7 @@ std::vector<std::size_t> match_by_text(std::string_view answer, const std::vecto
         const auto key = input::fold_for_comparison(trimmed(text, " .;"));
         if (found == options.end())
             found = std::ranges::find(options, key,
-                [](const option& o) { return input::fold_for_comparison(trimmed(o.text, " .;")); });
+                [](const option& option) { return input::fold_for_comparison(trimmed(option.text, " .;")); });
         return text.empty() ? options.size() : static_cast<std::size_t>(found - options.begin());
     };
     for (const std::string_view separator : {"\n", ";", "|", ", "}) {
@@ -119,16 +119,16 @@ bool strip_correct_mark(std::string& text)
 void mark_starred_options(std::vector<option>& options)
 {
     auto marked = options;
-    for (auto& o : marked) {
-        const std::string text = o.text;
+    for (auto& option : marked) {
+        const std::string text = option.text;
         const auto size = text.size();
         const auto is_sign = [](char c) { return c == '*' || c == '+'; };
         if (size > 4 && text.starts_with("**") && text.ends_with("**"))
-            o = {text.substr(2, size - 4), true};
+            option = {text.substr(2, size - 4), true};
         else if (size > 1 && is_sign(text[0]) && text[1] != text[0])
-            o = {text.substr(1), true};
+            option = {text.substr(1), true};
         else if (size > 1 && is_sign(text.back()) && text[size - 2] != text.back()) // not C++
-            o = {text.substr(0, size - 1), true};
+            option = {text.substr(0, size - 1), true};
     }
     if (!std::ranges::all_of(marked, &option::is_correct))
         options = std::move(marked);
@@ -144,14 +144,15 @@ answer_matches match_answer_to_options(
         match_by_text(answer, options)};
 }
 
-void mark_correct_options(question_draft& d, const std::vector<std::size_t>& right, std::string_view answer)
+void mark_correct_options(
+    question_draft& draft, const std::vector<std::size_t>& right, std::string_view answer)
 {
     for (const auto position : right)
-        d.parsed.options[position].is_correct = true;
+        draft.parsed.options[position].is_correct = true;
     const bool is_b = input::fold_for_comparison(answer) == "b" ||
-                      (input::fold_for_comparison(answer) == "в" && d.parsed.options.size() > 2);
+                      (input::fold_for_comparison(answer) == "в" && draft.parsed.options.size() > 2);
     if (right.empty())
-        d.error = {
+        draft.error = {
             std::string(
                 is_b
                     ? texts::say(
@@ -161,12 +162,12 @@ void mark_correct_options(question_draft& d, const std::vector<std::size_t>& rig
             {{"answer", input::clean_text(answer)}}};
 }
 
-void set_short_answer(question_draft& d, std::string_view answer)
+void set_short_answer(question_draft& draft, std::string_view answer)
 {
     const auto parts = split(answer, " | ");
-    set_accepted_answers(d.parsed, {parts.begin(), parts.end()});
-    if (d.parsed.kind == question_kind::number && may_be_number_list(answer))
-        d.reject(
+    set_accepted_answers(draft.parsed, {parts.begin(), parts.end()});
+    if (draft.parsed.kind == question_kind::number && may_be_number_list(answer))
+        draft.reject(
             {std::string(texts::say(
                  "“{answer}” could be one number or several. Remove the separators, or create a short-answer question.")),
                 {{"answer", std::string(answer)}}});

@@ -32,9 +32,10 @@ answer_matches match_answer_to_options(
     std::string_view answer, const std::vector<option>& options, const std::vector<std::string>& labels);
 
 // Marks the options `right`. If there are none, the draft gets an error that quotes `answer`.
-void mark_correct_options(question_draft& d, const std::vector<std::size_t>& right, std::string_view answer);
+void mark_correct_options(
+    question_draft& draft, const std::vector<std::size_t>& right, std::string_view answer);
 
 // The draft has no options, and accepts `answer`. Alternatives are separated by " | ".
-void set_short_answer(question_draft& d, std::string_view answer);
+void set_short_answer(question_draft& draft, std::string_view answer);
 
 } // namespace coursegate::rewards

@@ -61,19 +61,20 @@ std::vector<gift_answer> parse_gift_answers(std::string_view inside, bool is_num
     std::vector<gift_answer> out;
     const bool has_options = find_unescaped(inside, "~") != inside.npos && !is_numeric;
     while (!inside.empty() && out.size() < max_options_read) {
-        gift_answer a;
-        a.is_tilde = consume_prefix(inside, "~");
-        const bool is_correct = !a.is_tilde && (consume_prefix(inside, "=") || !has_options);
+        gift_answer answer;
+        answer.is_tilde = consume_prefix(inside, "~");
+        const bool is_correct = !answer.is_tilde && (consume_prefix(inside, "=") || !has_options);
         const auto end = std::min(find_unescaped(inside, "=~"), inside.size());
-        a.text = strip_feedback(inside.substr(0, end));
+        answer.text = strip_feedback(inside.substr(0, end));
         inside.remove_prefix(end);
-        a.percent = is_correct ? 100 : 0;
-        if (const auto close = a.text.find('%', 1); a.text.starts_with('%') && close != a.text.npos)
-            if (const auto percent = parse_decimal(a.text.substr(1, close - 1))) {
-                a.percent = *percent;
-                a.text.remove_prefix(close + 1);
+        answer.percent = is_correct ? 100 : 0;
+        if (const auto close = answer.text.find('%', 1);
+            answer.text.starts_with('%') && close != answer.text.npos)
+            if (const auto percent = parse_decimal(answer.text.substr(1, close - 1))) {
+                answer.percent = *percent;
+                answer.text.remove_prefix(close + 1);
             }
-        out.push_back(a);
+        out.push_back(answer);
     }
     return out;
 }
@@ -108,12 +109,12 @@ option parse_numeric_answer(std::string_view text)
         colon == text.npos ? "" : gift_number(text.substr(colon + 1))};
 }
 
-bool ranges_overlap(const option& a, const option& b)
+bool ranges_overlap(const option& left, const option& right)
 {
-    const auto x = parse_decimal(a.text), y = parse_decimal(b.text);
+    const auto x = parse_decimal(left.text), y = parse_decimal(right.text);
     return x && y &&
            std::abs(*x - *y) <
-               parse_decimal(a.tolerance).value_or(0) + parse_decimal(b.tolerance).value_or(0);
+               parse_decimal(left.tolerance).value_or(0) + parse_decimal(right.tolerance).value_or(0);
 }
 
 // "1:SHORTANSWER:=a" and ":MC:a~=b" belong to another format of Moodle.
@@ -155,7 +156,9 @@ std::string_view consume_question_name(std::string_view& text)
 class gift_question_parser
 {
 public:
-    gift_question_parser(question_draft& d, const true_false_labels& labels) : draft_(d), labels_(labels) {}
+    gift_question_parser(question_draft& draft, const true_false_labels& labels)
+        : draft_(draft), labels_(labels)
+    {}
 
     void parse_gift_question(std::string_view text)
     {
@@ -222,27 +225,28 @@ private:
     {
         draft_.parsed.kind = question_kind::number;
         std::vector<option> wrong;
-        for (const auto& a : answers) {
-            const auto number = parse_numeric_answer(a.text);
-            if (a.percent >= 100 &&
+        for (const auto& answer : answers) {
+            const auto number = parse_numeric_answer(answer.text);
+            if (answer.percent >= 100 &&
                 std::ranges::any_of(wrong, [&](const auto& o) { return ranges_overlap(o, number); }))
                 reject(say("The correct range overlaps an earlier answer that earns fewer points."));
-            (a.percent >= 100 ? draft_.parsed.options : wrong).push_back(number);
+            (answer.percent >= 100 ? draft_.parsed.options : wrong).push_back(number);
         }
     }
 
     void read_options(const std::vector<gift_answer>& answers)
     {
-        auto& q = draft_.parsed;
+        auto& question = draft_.parsed;
         const auto whole = std::ranges::count_if(answers, [](const auto& a) { return a.percent >= 100; });
         double total = 0;
-        for (const auto& a : answers) {
-            total += std::max(a.percent, 0.0);
-            if (!a.text.empty()) // "~=a" begins with an empty option
-                q.options.push_back({to_plain_text(a.text), whole > 0 ? a.percent >= 100 : a.percent > 0});
+        for (const auto& answer : answers) {
+            total += std::max(answer.percent, 0.0);
+            if (!answer.text.empty()) // "~=a" begins with an empty option
+                question.options.push_back(
+                    {to_plain_text(answer.text), whole > 0 ? answer.percent >= 100 : answer.percent > 0});
         }
         if (whole == 0 || (whole == 1 && std::ranges::all_of(answers, &gift_answer::is_tilde)))
-            q.kind = question_kind::several;
+            question.kind = question_kind::several;
         constexpr double rounding = 4; // six times 16%
         if (whole == 0 && total > 0 && std::abs(total - 100) > rounding)
             reject(say("The weights of the correct options must add up to 100%."));

@@ -73,22 +73,23 @@ bool lists_statements(std::string_view text, option_order order)
 
 // Whether the option `index` has the labels of other options. Digits and single letters are often something else, so
 // they need a telling word.
-bool cites_labels(const question& q, std::size_t index, option_order order, bool is_own_order)
+bool cites_labels(const question& question, std::size_t index, option_order order, bool is_own_order)
 {
-    const auto words = spaced_words(split(q.options[index].text, "\n")[0]); // further lines are mostly code
+    const auto words =
+        spaced_words(split(question.options[index].text, "\n")[0]); // further lines are mostly code
     const bool is_short = std::ranges::count(words, ' ') <= 5;
     const bool has_cue =
         speaks_of_options(words) ||
         contains_any(words, {" both ", " neither ", " only ", " same as ", " except ", " оба ", " только ",
                                 " кроме ", " обидв", " лише ", " тільки ", " крім "});
     int cited = 0;
-    for (std::size_t other = 0; other < q.options.size(); ++other) {
+    for (std::size_t other = 0; other < question.options.size(); ++other) {
         const auto label = folded_label(order, other);
         if (names_label(words, label))
             return true;
         cited += other != index && words.find(" " + label + " ") != words.npos;
     }
-    if (lists_statements(q.text, order) && !is_own_order)
+    if (lists_statements(question.text, order) && !is_own_order)
         return false;
     if (order == option_order::digits && !is_own_order)
         return cited > 1 && (has_cue || (is_short && contains_any(words, {" and ", " и ", " і ", " та "})));
@@ -96,10 +97,10 @@ bool cites_labels(const question& q, std::size_t index, option_order order, bool
 }
 
 // GIFT and Stepik have no labels, so authors type them into the options.
-bool has_typed_labels(const question& q, option_order order)
+bool has_typed_labels(const question& question, option_order order)
 {
-    for (std::size_t n = 0; n < q.options.size(); ++n) {
-        const auto text = input::fold_for_comparison(q.options[n].text);
+    for (std::size_t n = 0; n < question.options.size(); ++n) {
+        const auto text = input::fold_for_comparison(question.options[n].text);
         const auto label = folded_label(order, n);
         if (!text.starts_with(label + ") ") && !text.starts_with(label + ". ") &&
             !text.starts_with("(" + label + ") "))
@@ -110,40 +111,42 @@ bool has_typed_labels(const question& q, option_order order)
 
 } // namespace
 
-option_order detect_option_order(const question& q, option_order own)
+option_order detect_option_order(const question& question, option_order own)
 {
-    if (!q.is_multiple_choice() || q.options.size() < 2 || q.options.size() > max_options)
+    if (!question.is_multiple_choice() || question.options.size() < 2 ||
+        question.options.size() > max_options)
         return option_order::shuffled;
-    if (std::ranges::any_of(labelled_orders, [&](auto order) { return has_typed_labels(q, order); }))
+    if (std::ranges::any_of(labelled_orders, [&](auto order) { return has_typed_labels(question, order); }))
         return option_order::fixed;
-    const auto asked = spaced_words(q.text);
+    const auto asked = spaced_words(question.text);
     for (const auto order : labelled_orders)
-        for (std::size_t n = 0; n < q.options.size(); ++n)
-            if (cites_labels(q, n, order, order == own) || names_label(asked, folded_label(order, n)))
+        for (std::size_t n = 0; n < question.options.size(); ++n)
+            if (cites_labels(question, n, order, order == own) || names_label(asked, folded_label(order, n)))
                 return own == option_order::fixed ? order : own;
     const bool has_position =
         contains_any(asked, {" first option", " last option", " первый вариант", " последний вариант",
                                 " перший варіант", " останній варіант"}) ||
-        std::ranges::any_of(
-            q.options, [](const option& o) { return speaks_of_position(spaced_words(o.text)); });
+        std::ranges::any_of(question.options,
+            [](const option& option) { return speaks_of_position(spaced_words(option.text)); });
     return has_position ? own : option_order::shuffled;
 }
 
-void keep_option_references(question_draft& d, const std::vector<std::string>& labels)
+void keep_option_references(question_draft& draft, const std::vector<std::string>& labels)
 {
-    auto& q = d.parsed;
+    auto& question = draft.parsed;
     auto own = option_order::fixed;
     for (const auto order : labelled_orders)
         if (labels.size() > 1 && labels[1] == folded_label(order, 1)) // the first letters look alike
             own = order;
-    q.order = detect_option_order(q, own);
-    if (q.order == option_order::shuffled || q.order == option_order::fixed)
+    question.order = detect_option_order(question, own);
+    if (question.order == option_order::shuffled || question.order == option_order::fixed)
         return;
-    bool has_gap = !std::ranges::is_partitioned(q.options, [](const option& o) { return !o.text.empty(); });
+    bool has_gap = !std::ranges::is_partitioned(
+        question.options, [](const option& option) { return !option.text.empty(); });
     for (std::size_t n = 0; n < labels.size(); ++n)
         has_gap = has_gap || option_letter_index(labels[n]).value_or(n) != n;
     if (has_gap)
-        d.reject(error_message(
+        draft.reject(error_message(
             texts::say("An option refers to other options, but one is missing or out of order.")));
 }
 

@@ -8,12 +8,12 @@
 
 namespace coursegate::rewards {
 
-// The order that keeps the meaning of `q`. `own` is how its source labels the options, or `fixed`. Two letters are
+// The order that keeps the meaning of `question`. `own` is how its source labels the options, or `fixed`. Two letters are
 // recognised in any language, and words such as "above" in English, Russian and Ukrainian.
-option_order detect_option_order(const question& q, option_order own = option_order::fixed);
+option_order detect_option_order(const question& question, option_order own = option_order::fixed);
 
 // Sets the draft's order, or its error if labels matter and one is skipped. `labels` are those of the source, in lower
 // case.
-void keep_option_references(question_draft& d, const std::vector<std::string>& labels = {});
+void keep_option_references(question_draft& draft, const std::vector<std::string>& labels = {});
 
 } // namespace coursegate::rewards

@@ -70,17 +70,17 @@ bool begins_with_capital(std::string_view text)
     return !first.empty() && input::lower_case(first[0]) != first[0];
 }
 
-// Whether `l` reads like a comment on the option above it. A line is wrapped only when it is long.
-bool looks_like_explanation(const pasted_line& above, const pasted_line& l)
+// Whether `line` reads like a comment on the option above it. A line is wrapped only when it is long.
+bool looks_like_explanation(const pasted_line& above, const pasted_line& line)
 {
     constexpr std::size_t min_wrapped_length = 40;
-    const auto text = trimmed(l.source, " \t\r*_");
-    if (l.is_code || text.empty() || above.text.empty() || above.text.ends_with(':') ||
+    const auto text = trimmed(line.source, " \t\r*_");
+    if (line.is_code || text.empty() || above.text.empty() || above.text.ends_with(':') ||
         above.text.ends_with(',') || contains_any(above.text, {"\n"}) || text.starts_with('`') ||
         text.ends_with(';'))
         return false;
     const bool has_many_words = std::ranges::count(text, ' ') >= 3;
-    return l.kind == line_kind::bulleted || text.starts_with("> ") ||
+    return line.kind == line_kind::bulleted || text.starts_with("> ") ||
            contains_any(text, {"✅", "❌", "Correct", "Верно", "Правильно"}) ||
            (begins_with_capital(text) && (has_many_words || text.ends_with('.') || text.ends_with('!'))) ||
            (has_many_words && input::to_code_points(above.text).size() < min_wrapped_length);
@@ -94,66 +94,67 @@ bool points_to_code(std::string_view text)
             " результат", " цей", " цього", " наступн", " нижче", " виве"});
 }
 
-// Whether `l` is a further option of `q`, after the explanation of an earlier one that ends with `before`.
-bool resumes_options(const raw_question& q, const pasted_line& before, const pasted_line& l)
+// Whether `line` is a further option of `question`, after the explanation of an earlier one that ends with `before`.
+bool resumes_options(const raw_question& question, const pasted_line& before, const pasted_line& line)
 {
-    if (q.answer || q.options.empty() || l.kind != q.options.back().kind)
+    if (question.answer || question.options.empty() || line.kind != question.options.back().kind)
         return false;
-    if (l.kind == line_kind::lettered)
-        return option_letter_index(l.label) == q.options.size();
-    if (l.kind == line_kind::numbered)
-        return l.sign == q.options.back().sign && l.sign != q.sign &&
-               l.label == std::to_string(q.options.size() + 1);
-    return q.options.back().is_checkbox ? l.is_checkbox : before.indentation() > l.indentation();
+    if (line.kind == line_kind::lettered)
+        return option_letter_index(line.label) == question.options.size();
+    if (line.kind == line_kind::numbered)
+        return line.sign == question.options.back().sign && line.sign != question.sign &&
+               line.label == std::to_string(question.options.size() + 1);
+    return question.options.back().is_checkbox ? line.is_checkbox : before.indentation() > line.indentation();
 }
 
 // Text between bullets looks like the beginning of another question, which takes the remaining options.
-bool is_rest_of(const raw_question& q, const raw_question& next)
+bool is_rest_of(const raw_question& question, const raw_question& next)
 {
     const auto has_bullets = [](const raw_question& one) {
         return !one.options.empty() && one.options[0].kind == line_kind::bulleted;
     };
-    if (!has_bullets(q) || !has_bullets(next) || q.answer || !next.number.empty() ||
+    if (!has_bullets(question) || !has_bullets(next) || question.answer || !next.number.empty() ||
         next.source.starts_with('#') || contains_any(next.text, {"?"}) ||
-        q.options[0].is_checkbox != next.options[0].is_checkbox)
+        question.options[0].is_checkbox != next.options[0].is_checkbox)
         return false;
-    if (q.options[0].is_checkbox)
-        return !q.number.empty() || next.options.size() < 2 ||
-               std::ranges::none_of(q.options, &pasted_line::is_marked) ||
+    if (question.options[0].is_checkbox)
+        return !question.number.empty() || next.options.size() < 2 ||
+               std::ranges::none_of(question.options, &pasted_line::is_marked) ||
                std::ranges::none_of(next.options, &pasted_line::is_marked);
-    return !q.has_remark && (next.options.size() < 2 || q.options.size() < 2);
+    return !question.has_remark && (next.options.size() < 2 || question.options.size() < 2);
 }
 
 // "C.tuple" after two options, or a letter beyond those that label options.
-bool looks_like_next_option(const raw_question& q, std::string_view line)
+bool looks_like_next_option(const raw_question& question, std::string_view line)
 {
     const auto text = input::fold_for_comparison(line);
     return std::ranges::any_of(std::array{option_order::latin, option_order::cyrillic}, [&](auto order) {
-        return text.starts_with(
-            input::fold_for_comparison(option_label(order, q.options.size())) + q.options[0].sign);
+        return text.starts_with(input::fold_for_comparison(option_label(order, question.options.size())) +
+                                question.options[0].sign);
     });
 }
 
 // In "A. plus (+)" the sign is text if the answer names another option.
-void restore_false_marks(question& q, const std::vector<pasted_line>& lines)
+void restore_false_marks(question& question, const std::vector<pasted_line>& lines)
 {
     bool are_marks = true;
     for (std::size_t n = 0; n < lines.size(); ++n)
-        are_marks = are_marks && (lines[n].trailing_mark.empty() || q.options[n].is_correct);
+        are_marks = are_marks && (lines[n].trailing_mark.empty() || question.options[n].is_correct);
     for (std::size_t n = 0; n < lines.size() && !are_marks; ++n)
-        q.options[n].text += lines[n].trailing_mark;
+        question.options[n].text += lines[n].trailing_mark;
 }
 
 // Options that were taken for the question's text: "Why? a) one b) two", and lines "A one", "B two".
-void extract_inline_options(raw_question& q)
+void extract_inline_options(raw_question& question)
 {
     for (const std::string letter : {"a", "A", "а", "А"}) {
         std::vector<pasted_line> found;
-        const auto at = std::min(q.text.find(" " + letter + ") "), q.text.find("\n" + letter + " "));
-        if (at == q.text.npos)
+        const auto at =
+            std::min(question.text.find(" " + letter + ") "), question.text.find("\n" + letter + " "));
+        if (at == question.text.npos)
             continue;
-        const auto rest = trimmed(std::string_view(q.text).substr(at));
-        if (q.text[at] == ' ')
+        const auto rest = trimmed(std::string_view(question.text).substr(at));
+        if (question.text[at] == ' ')
             add_lettered_options(found, classify_line(rest));
         else
             for (const auto line : split(rest, "\n")) {
@@ -165,8 +166,8 @@ void extract_inline_options(raw_question& q)
                     return;
             }
         if (found.size() > 1) {
-            q.options = std::move(found);
-            q.text.erase(at);
+            question.options = std::move(found);
+            question.text.erase(at);
             return;
         }
     }
@@ -189,35 +190,35 @@ question_draft build_question_draft(raw_question entered)
     question_draft out;
     out.line = entered.line;
     out.source = std::move(entered.source);
-    auto& q = out.parsed;
-    q.text = std::move(entered.text);
+    auto& question = out.parsed;
+    question.text = std::move(entered.text);
     std::vector<std::string> labels;
     const bool are_bullets = std::ranges::all_of(entered.options, &pasted_line::has_star);
-    for (auto& o : entered.options) {
-        const bool is_correct =
-            (!o.is_checkbox && strip_correct_mark(o.text)) || o.is_marked || (o.has_star && !are_bullets);
-        q.options.push_back({o.text, is_correct});
-        if (!o.label.empty())
-            labels.push_back(o.label);
+    for (auto& option : entered.options) {
+        const bool is_correct = (!option.is_checkbox && strip_correct_mark(option.text)) ||
+                                option.is_marked || (option.has_star && !are_bullets);
+        question.options.push_back({option.text, is_correct});
+        if (!option.label.empty())
+            labels.push_back(option.label);
     }
-    if (q.options.empty() && entered.answer)
+    if (question.options.empty() && entered.answer)
         set_short_answer(out, *entered.answer);
-    else if (q.options.empty())
+    else if (question.options.empty())
         out.error = error_message(
             texts::say("This text is not followed by options such as “a) …” or by an “Answer: …” line."));
     else if (entered.answer) {
-        const auto means = match_answer_to_options(*entered.answer, q.options, labels);
+        const auto means = match_answer_to_options(*entered.answer, question.options, labels);
         const bool is_own_label = std::ranges::count(labels, input::fold_for_comparison(*entered.answer)) > 0;
-        for (auto& o : q.options)
+        for (auto& o : question.options)
             o.is_correct = false;
         mark_correct_options(
             out, is_own_label || means.by_text.empty() ? means.by_position : means.by_text, *entered.answer);
-        restore_false_marks(q, entered.options);
+        restore_false_marks(question, entered.options);
     }
-    else if (std::ranges::none_of(q.options, &option::is_correct) && !entered.options[0].is_checkbox)
-        mark_starred_options(q.options);
-    if (q.is_multiple_choice() && std::ranges::count(q.options, true, &option::is_correct) > 1)
-        q.kind = question_kind::several;
+    else if (std::ranges::none_of(question.options, &option::is_correct) && !entered.options[0].is_checkbox)
+        mark_starred_options(question.options);
+    if (question.is_multiple_choice() && std::ranges::count(question.options, true, &option::is_correct) > 1)
+        question.kind = question_kind::several;
     out.reject(find_unsupported_content(entered.prose));
     if (entered.has_unmarked_explanation)
         out.reject(error_message(texts::say(
@@ -255,20 +256,20 @@ public:
     {
         const auto key = apply_answer_key(text);
         for (; at_ < lines_.size(); ++at_) {
-            const auto& l = lines_[at_];
-            consume_line(l);
+            const auto& line = lines_[at_];
+            consume_line(line);
             if (questions.empty())
                 continue;
-            auto& q = questions.back();
-            q.source.append(l.source).append("\n");
-            q.has_remark = is_in_remark_;
-            if (!l.is_code && l.kind != line_kind::empty && !is_in_remark_)
-                q.prose.append(l.source).append("\n");
+            auto& question = questions.back();
+            question.source.append(line.source).append("\n");
+            question.has_remark = is_in_remark_;
+            if (!line.is_code && line.kind != line_kind::empty && !is_in_remark_)
+                question.prose.append(line.source).append("\n");
         }
-        for (auto& q : questions)
-            if (const auto found = key.find(q.number); found != key.end() && !q.answer) {
-                q.answer = found->second;
-                q.source = std::string(trimmed(q.source)) + "\nAnswer: " + found->second;
+        for (auto& question : questions)
+            if (const auto found = key.find(question.number); found != key.end() && !question.answer) {
+                question.answer = found->second;
+                question.source = std::string(trimmed(question.source)) + "\nAnswer: " + found->second;
             }
     }
 
@@ -296,56 +297,58 @@ private:
         return nullptr;
     }
 
-    bool is_numbered_option(const raw_question& q, const pasted_line& l) const
+    bool is_numbered_option(const raw_question& question, const pasted_line& line) const
     {
         const auto* next = peek_next_non_empty_line();
-        if (l.sign == 'Q' || l.label != std::to_string(q.options.size() + 1))
+        if (line.sign == 'Q' || line.label != std::to_string(question.options.size() + 1))
             return false;
-        if (q.options.empty())
-            return next != nullptr && next->label == "2" && next->sign == l.sign;
+        if (question.options.empty())
+            return next != nullptr && next->label == "2" && next->sign == line.sign;
         // Question 3 may follow the options 1 and 2.
-        const bool may_be_question = l.sign == q.sign && (lines_[at_ - 1].kind == line_kind::empty ||
-                                                             l.text.ends_with('?') || l.text.ends_with(':'));
-        return q.options[0].kind == line_kind::numbered && q.options[0].sign == l.sign && !may_be_question;
+        const bool may_be_question =
+            line.sign == question.sign && (lines_[at_ - 1].kind == line_kind::empty ||
+                                              line.text.ends_with('?') || line.text.ends_with(':'));
+        return question.options[0].kind == line_kind::numbered && question.options[0].sign == line.sign &&
+               !may_be_question;
     }
 
-    void begin_question(const pasted_line& l)
+    void begin_question(const pasted_line& line)
     {
-        auto& q = questions.emplace_back();
-        q.line = static_cast<int>(at_) + 1;
+        auto& question = questions.emplace_back();
+        question.line = static_cast<int>(at_) + 1;
         is_in_remark_ = false;
-        if (l.kind != line_kind::numbered) {
-            q.text = strip_markdown(input::clean_text(l.source));
+        if (line.kind != line_kind::numbered) {
+            question.text = strip_markdown(input::clean_text(line.source));
             return;
         }
-        q.number = l.label;
-        q.sign = l.sign;
-        q.text = l.text;
+        question.number = line.label;
+        question.sign = line.sign;
+        question.text = line.text;
     }
 
-    void consume_line(const pasted_line& l)
+    void consume_line(const pasted_line& line)
     {
-        if (is_in_remark_ && resumes_options(questions.back(), lines_[at_ - 1], l))
+        if (is_in_remark_ && resumes_options(questions.back(), lines_[at_ - 1], line))
             is_in_remark_ = false;
         const bool is_over = questions.empty() || questions.back().answer || is_in_remark_;
         const bool follows_gap = at_ == 0 || lines_[at_ - 1].kind == line_kind::empty;
-        if (l.kind == line_kind::empty) {
+        if (line.kind == line_kind::empty) {
             if (!is_over && questions.back().options.empty())
                 questions.back().text += '\n';
         }
-        else if (l.kind == line_kind::remark && !questions.empty())
+        else if (line.kind == line_kind::remark && !questions.empty())
             is_in_remark_ = true;
-        else if (is_in_remark_ && !follows_gap && l.kind == line_kind::plain)
+        else if (is_in_remark_ && !follows_gap && line.kind == line_kind::plain)
             return;
-        else if (l.kind == line_kind::answer && !questions.empty() && !questions.back().answer) {
-            if (!l.text.empty()) // "Answers:" may stand above the options, or above the answer
-                questions.back().answer = l.text;
+        else if (line.kind == line_kind::answer && !questions.empty() && !questions.back().answer) {
+            if (!line.text.empty()) // "Answers:" may stand above the options, or above the answer
+                questions.back().answer = line.text;
         }
         else if (!is_over && !follows_gap && lines_[at_ - 1].kind == line_kind::answer &&
-                 (l.kind == line_kind::plain || !questions.back().options.empty()))
-            questions.back().answer = input::clean_text(l.source);
-        else if (is_over || !try_append_to_question(questions.back(), l, follows_gap))
-            begin_question(l);
+                 (line.kind == line_kind::plain || !questions.back().options.empty()))
+            questions.back().answer = input::clean_text(line.source);
+        else if (is_over || !try_append_to_question(questions.back(), line, follows_gap))
+            begin_question(line);
     }
 
     // The next line that is neither empty, text nor code.
@@ -358,100 +361,107 @@ private:
         return past_text_ < lines_.size() ? &lines_[past_text_] : nullptr;
     }
 
-    // Whether the options of `q`, or its answer, go on after the text at the current line.
-    bool does_question_resume(const raw_question& q, const pasted_line& l)
+    // Whether the options of `question`, or its answer, go on after the text at the current line.
+    bool does_question_resume(const raw_question& question, const pasted_line& line)
     {
         const auto* next = peek_past_text();
-        const auto& last = q.options.back();
+        const auto& last = question.options.back();
         if (next == nullptr)
             return false;
         if (next->kind == line_kind::answer)
-            return l.is_code && std::ranges::none_of(q.options, &pasted_line::is_marked);
+            return line.is_code && std::ranges::none_of(question.options, &pasted_line::is_marked);
         if (next->kind != last.kind)
             return false;
         if (next->kind == line_kind::bulleted)
-            return l.is_code && std::all_of(&l, next, [](const auto& one) {
+            return line.is_code && std::all_of(&line, next, [](const auto& one) {
                 return one.is_code || one.kind == line_kind::empty;
             });
         if (next->kind == line_kind::numbered)
-            return next->sign == last.sign && next->sign != q.sign &&
-                   next->label == std::to_string(q.options.size() + 1);
-        return option_letter_index(next->label) == q.options.size();
+            return next->sign == last.sign && next->sign != question.sign &&
+                   next->label == std::to_string(question.options.size() + 1);
+        return option_letter_index(next->label) == question.options.size();
     }
 
-    // Whether `q` is whole without the text at the current line, which then is reported on its own.
-    bool is_complete(const raw_question& q)
+    // Whether `question` is whole without the text at the current line, which then is reported on its own.
+    bool is_complete(const raw_question& question)
     {
         const auto* next = peek_past_text();
         return (next == nullptr || next->kind == line_kind::numbered || next->kind == line_kind::remark) &&
-               q.options.back().kind != line_kind::numbered && !points_to_code(q.options.back().text) &&
-               std::ranges::any_of(q.options, [](const auto& o) { return o.is_marked || o.has_star; }) &&
-               std::ranges::none_of(q.options, [](const auto& o) { return contains_any(o.text, {"\n"}); });
+               question.options.back().kind != line_kind::numbered &&
+               !points_to_code(question.options.back().text) &&
+               std::ranges::any_of(
+                   question.options, [](const auto& o) { return o.is_marked || o.has_star; }) &&
+               std::ranges::none_of(
+                   question.options, [](const auto& o) { return contains_any(o.text, {"\n"}); });
     }
 
-    // Adds code, an image or a further paragraph to the last option of `q`.
-    bool try_continue_option(raw_question& q, const pasted_line& l, bool follows_gap)
+    // Adds code, an image or a further paragraph to the last option of `question`.
+    bool try_continue_option(raw_question& question, const pasted_line& line, bool follows_gap)
     {
-        auto& last = q.options.back();
-        const bool is_indented =
-            l.indentation() > last.indentation() + 1 && (l.is_code || !trimmed(l.source).ends_with('?'));
-        if (l.kind != line_kind::plain && !(is_indented && last.is_checkbox && !l.is_checkbox))
+        auto& last = question.options.back();
+        const bool is_indented = line.indentation() > last.indentation() + 1 &&
+                                 (line.is_code || !trimmed(line.source).ends_with('?'));
+        if (line.kind != line_kind::plain && !(is_indented && last.is_checkbox && !line.is_checkbox))
             return false;
-        if (!l.is_code && trimmed(l.source).starts_with('[') && contains_any(l.source, {"](http"}))
+        if (!line.is_code && trimmed(line.source).starts_with('[') && contains_any(line.source, {"](http"}))
             return false; // a link to the explanation
         const bool is_wrapped =
-            !follows_gap && last.is_checkbox && !l.source.starts_with('#') &&
+            !follows_gap && last.is_checkbox && !line.source.starts_with('#') &&
             (peek_past_text() == nullptr || peek_past_text()->kind != line_kind::bulleted);
         const bool is_announced =
-            last.text.empty() || last.text.ends_with(':') || contains_any(q.options[0].text, {"\n"});
-        const bool belongs = (l.is_code && (lines_[at_ - 1].is_code || is_announced)) || is_indented ||
-                             is_wrapped || does_question_resume(q, l);
-        if (!belongs && !l.is_code && !trimmed(l.source).starts_with("!["))
+            last.text.empty() || last.text.ends_with(':') || contains_any(question.options[0].text, {"\n"});
+        const bool belongs = (line.is_code && (lines_[at_ - 1].is_code || is_announced)) || is_indented ||
+                             is_wrapped || does_question_resume(question, line);
+        if (!belongs && !line.is_code && !trimmed(line.source).starts_with("!["))
             return false;
-        if (!belongs && l.is_code && is_complete(q) && !points_to_code(q.text))
+        if (!belongs && line.is_code && is_complete(question) && !points_to_code(question.text))
             return false; // an example that explains the answer
-        if (belongs && (follows_gap || last.kind != line_kind::lettered) && looks_like_explanation(last, l)) {
+        if (belongs && (follows_gap || last.kind != line_kind::lettered) &&
+            looks_like_explanation(last, line))
+        {
             // Beside a short option, a long sentence is not its second half.
-            if (begins_with_capital(l.source) && trimmed(l.source).size() > 3 * last.text.size() &&
-                is_complete(q))
+            if (begins_with_capital(line.source) && trimmed(line.source).size() > 3 * last.text.size() &&
+                is_complete(question))
                 return false;
-            q.has_unmarked_explanation = true;
+            question.has_unmarked_explanation = true;
         }
-        q.has_stray_text = q.has_stray_text || !belongs;
-        last.text.append("\n").append(l.is_code ? std::string_view(l.text) : l.source);
+        question.has_stray_text = question.has_stray_text || !belongs;
+        last.text.append("\n").append(line.is_code ? std::string_view(line.text) : line.source);
         return true;
     }
 
-    // Adds the line to `q`, unless the line begins another question.
-    bool try_append_to_question(raw_question& q, const pasted_line& l, bool follows_gap)
+    // Adds the line to `question`, unless the line begins another question.
+    bool try_append_to_question(raw_question& question, const pasted_line& line, bool follows_gap)
     {
-        const bool is_first_letter = l.kind == line_kind::lettered && option_letter_index(l.label) == 0U;
-        const bool has_letters = !q.options.empty() && q.options[0].kind == line_kind::lettered;
+        const bool is_first_letter =
+            line.kind == line_kind::lettered && option_letter_index(line.label) == 0U;
+        const bool has_letters = !question.options.empty() && question.options[0].kind == line_kind::lettered;
         const auto* next = peek_next_non_empty_line();
-        if (has_letters && l.kind == line_kind::plain && !l.is_code && looks_like_next_option(q, l.source))
-            q.has_stray_text = true;
-        if (!q.options.empty() && try_continue_option(q, l, follows_gap))
+        if (has_letters && line.kind == line_kind::plain && !line.is_code &&
+            looks_like_next_option(question, line.source))
+            question.has_stray_text = true;
+        if (!question.options.empty() && try_continue_option(question, line, follows_gap))
             return true;
-        const bool is_first_checkbox =
-            l.is_checkbox && !q.options.empty() && !q.options[0].is_checkbox && (follows_gap || !l.is_marked);
+        const bool is_first_checkbox = line.is_checkbox && !question.options.empty() &&
+                                       !question.options[0].is_checkbox && (follows_gap || !line.is_marked);
         if ((is_first_letter && !has_letters) || is_first_checkbox) {
-            for (const auto& o : q.options) // these were a list in the question's text
-                q.text.append("\n").append(o.source);
-            q.options.clear();
-            add_lettered_options(q.options, l);
+            for (const auto& o : question.options) // these were a list in the question's text
+                question.text.append("\n").append(o.source);
+            question.options.clear();
+            add_lettered_options(question.options, line);
         }
-        else if (l.kind == line_kind::lettered && has_letters && !is_first_letter)
-            add_lettered_options(q.options, l);
-        else if (l.kind == line_kind::numbered && !is_numbered_option(q, l))
+        else if (line.kind == line_kind::lettered && has_letters && !is_first_letter)
+            add_lettered_options(question.options, line);
+        else if (line.kind == line_kind::numbered && !is_numbered_option(question, line))
             return false;
-        else if (l.kind == line_kind::numbered || (l.kind == line_kind::bulleted && !has_letters))
-            q.options.push_back(l);
-        else if (q.options.empty())
-            q.text.append("\n").append(l.source);
+        else if (line.kind == line_kind::numbered || (line.kind == line_kind::bulleted && !has_letters))
+            question.options.push_back(line);
+        else if (question.options.empty())
+            question.text.append("\n").append(line.source);
         else if (has_letters && !is_first_letter && !follows_gap &&
                  (next == nullptr ||
                      (next->kind != line_kind::bulleted && option_letter_index(next->label) != 0U)))
-            q.options.back().text.append("\n").append(l.source);
+            question.options.back().text.append("\n").append(line.source);
         else
             return false;
         return true;
@@ -469,13 +479,13 @@ std::vector<question_draft> parse_question_lines(std::string_view text)
 {
     line_reader read(text);
     std::vector<raw_question> whole;
-    for (auto& q : read.questions)
-        if (!whole.empty() && is_rest_of(whole.back(), q)) {
-            whole.back().source += q.source;
+    for (auto& question : read.questions)
+        if (!whole.empty() && is_rest_of(whole.back(), question)) {
+            whole.back().source += question.source;
             whole.back().has_stray_text = true;
         }
         else
-            whole.push_back(std::move(q));
+            whole.push_back(std::move(question));
     std::vector<question_draft> out;
     for (auto& entered : whole)
         out.push_back(build_question_draft(std::move(entered)));

@@ -14,10 +14,10 @@ std::string option_label(option_order order, std::size_t index)
     return index < letters.size() ? input::to_utf8(letters.substr(index, 1)) : "";
 }
 
-std::string labelled_option(const question& q, std::size_t index)
+std::string labelled_option(const question& question, std::size_t index)
 {
-    const auto label = option_label(q.order, index);
-    return (label.empty() ? "" : label + ") ") + q.options.at(index).text;
+    const auto label = option_label(question.order, index);
+    return (label.empty() ? "" : label + ") ") + question.options.at(index).text;
 }
 
 } // namespace coursegate::rewards

@@ -82,6 +82,6 @@ struct question
 };
 
 // An option as it is shown: "B) dict", or "dict" if the options have no labels.
-std::string labelled_option(const question& q, std::size_t index);
+std::string labelled_option(const question& question, std::size_t index);
 
 } // namespace coursegate::rewards

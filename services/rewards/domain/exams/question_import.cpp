@@ -49,8 +49,9 @@ bool most_rows_have_cells(const input::table& table, std::size_t cells)
 parsed_questions detect_format_and_parse(std::string_view text, const true_false_labels& labels)
 {
     parsed_questions lines{"lines", parse_question_lines(text)};
-    const auto answered = std::ranges::count_if(lines.drafts,
-        [](const question_draft& d) { return std::ranges::any_of(d.parsed.options, &option::is_correct); });
+    const auto answered = std::ranges::count_if(lines.drafts, [](const question_draft& draft) {
+        return std::ranges::any_of(draft.parsed.options, &option::is_correct);
+    });
     input::table cells;
     try {
         cells = input::read_table(text, max_pasted_lines, max_options_read);
@@ -68,7 +69,7 @@ parsed_questions detect_format_and_parse(std::string_view text, const true_false
         if (count_gift_markers(text) > answered)
             return {"gift", parse_moodle_gift(text, labels)};
         const bool has_options = std::ranges::any_of(
-            lines.drafts, [](const question_draft& d) { return !d.parsed.options.empty(); });
+            lines.drafts, [](const question_draft& draft) { return !draft.parsed.options.empty(); });
         if (has_options || !most_rows_have_cells(cells, cells.separator == ',' ? 3 : 2))
             return lines;
     }

@@ -8,13 +8,13 @@ namespace coursegate::rewards {
 namespace {
 
 // The most frequent wrong answer, if more people gave it than a correct one.
-std::string top_wrong_answer_over_correct(const question& q, question_statistics results)
+std::string top_wrong_answer_over_correct(const question& question, question_statistics results)
 {
-    int to_beat = q.is_multiple_choice() ? results.asked : results.right;
-    for (const auto& o : q.options)
-        if (o.is_correct && q.is_multiple_choice()) {
-            to_beat = std::min(to_beat, results.chosen[o.text]);
-            results.chosen.erase(o.text);
+    int to_beat = question.is_multiple_choice() ? results.asked : results.right;
+    for (const auto& option : question.options)
+        if (option.is_correct && question.is_multiple_choice()) {
+            to_beat = std::min(to_beat, results.chosen[option.text]);
+            results.chosen.erase(option.text);
         }
     to_beat = std::max(to_beat, results.asked / 5); // one stray answer proves nothing where nobody is right
     std::string out;
@@ -28,30 +28,31 @@ std::string top_wrong_answer_over_correct(const question& q, question_statistics
 
 } // namespace
 
-assessed_question assess_question(question q, question_statistics results)
+assessed_question assess_question(question question, question_statistics results)
 {
-    assessed_question out{std::move(q), std::move(results)};
-    const auto& r = out.results;
-    if (r.asked < min_sample_size)
+    assessed_question out{std::move(question), std::move(results)};
+    const auto& statistics = out.results;
+    if (statistics.asked < min_sample_size)
         return out;
-    out.top_wrong_answer = top_wrong_answer_over_correct(out.content, r);
+    out.top_wrong_answer = top_wrong_answer_over_correct(out.content, statistics);
     // Chance alone gives a correlation this far below 0 to one question in forty. Among many people a slight one
     // passes that test, and still means nothing to the author.
-    const bool misleads = r.correlation.value_or(0) < std::min(-0.15, -2 / std::sqrt(r.asked));
-    out.verdict = !out.top_wrong_answer.empty() ? question_quality::wrong_answer_wins
-                  : misleads                    ? question_quality::top_scorers_fail
-                  : r.right * 5 <= r.asked      ? question_quality::too_hard
-                  : r.right == r.asked          ? question_quality::too_easy
-                                                : question_quality::ok;
+    const bool misleads =
+        statistics.correlation.value_or(0) < std::min(-0.15, -2 / std::sqrt(statistics.asked));
+    out.verdict = !out.top_wrong_answer.empty()              ? question_quality::wrong_answer_wins
+                  : misleads                                 ? question_quality::top_scorers_fail
+                  : statistics.right * 5 <= statistics.asked ? question_quality::too_hard
+                  : statistics.right == statistics.asked     ? question_quality::too_easy
+                                                             : question_quality::ok;
     return out;
 }
 
-bool has_lower_quality(const assessed_question& a, const assessed_question& b)
+bool has_lower_quality(const assessed_question& left, const assessed_question& right)
 {
-    if (!a.needs_review() || !b.needs_review())
-        return a.needs_review();
-    return std::pair(a.verdict, a.results.right * b.results.asked) <
-           std::pair(b.verdict, b.results.right * a.results.asked);
+    if (!left.needs_review() || !right.needs_review())
+        return left.needs_review();
+    return std::pair(left.verdict, left.results.right * right.results.asked) <
+           std::pair(right.verdict, right.results.right * left.results.asked);
 }
 
 } // namespace coursegate::rewards

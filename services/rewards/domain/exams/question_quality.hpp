@@ -38,9 +38,9 @@ struct assessed_question
     bool needs_review() const { return verdict < question_quality::ok; }
 };
 
-assessed_question assess_question(question q, question_statistics results);
+assessed_question assess_question(question question, question_statistics results);
 
 // The order of the author's list: bad questions by their verdict and their share of correct answers, then the others.
-bool has_lower_quality(const assessed_question& a, const assessed_question& b);
+bool has_lower_quality(const assessed_question& left, const assessed_question& right);
 
 } // namespace coursegate::rewards

@@ -18,40 +18,42 @@ namespace {
 
 using texts::say;
 
-input::error_message validate_options(const question& q)
+input::error_message validate_options(const question& question)
 {
-    const auto right = std::ranges::count(q.options, true, &option::is_correct);
+    const auto right = std::ranges::count(question.options, true, &option::is_correct);
     std::set<std::string_view> seen;
-    if (q.options.size() < 2)
+    if (question.options.size() < 2)
         return error_message(say("A question needs at least two options."));
-    for (const auto& o : q.options) {
-        if (site::utf8_length(o.text) > max_option_length)
+    for (const auto& option : question.options) {
+        if (site::utf8_length(option.text) > max_option_length)
             return error_message(say("An option can have up to {max} characters."), max_option_length);
-        if (!seen.insert(o.text).second)
-            return {std::string(say("The option “{option}” appears twice.")), {{"option", o.text}}};
+        if (!seen.insert(option.text).second)
+            return {std::string(say("The option “{option}” appears twice.")), {{"option", option.text}}};
     }
     if (right == 0)
         return error_message(say("No option is marked as correct."));
     return {};
 }
 
-input::error_message validate_accepted_answers(const question& q)
+input::error_message validate_accepted_answers(const question& question)
 {
-    if (q.options.empty())
+    if (question.options.empty())
         return error_message(say("The correct answer is missing."));
-    for (const auto& o : q.options) {
-        if (site::utf8_length(o.text + o.tolerance) > max_accepted_answer_length ||
-            o.text.find('\n') != o.text.npos)
+    for (const auto& option : question.options) {
+        if (site::utf8_length(option.text + option.tolerance) > max_accepted_answer_length ||
+            option.text.find('\n') != option.text.npos)
             return error_message(say("A short answer must be a single line of up to {max} characters."),
                 max_accepted_answer_length);
         const bool is_number =
-            parse_decimal(o.text) && (o.tolerance.empty() || parse_decimal(o.tolerance).value_or(-1) >= 0);
-        if (q.kind == question_kind::number && !is_number)
+            parse_decimal(option.text) &&
+            (option.tolerance.empty() || parse_decimal(option.tolerance).value_or(-1) >= 0);
+        if (question.kind == question_kind::number && !is_number)
             return {std::string(say("“{answer}” is not a number. Use a format like 3.14 or 3.14 ± 0.01.")),
-                {{"answer", o.tolerance.empty() ? o.text : o.text + " ± " + o.tolerance}}};
-        for (const auto& number : {o.text, o.tolerance})
+                {{"answer",
+                    option.tolerance.empty() ? option.text : option.text + " ± " + option.tolerance}}};
+        for (const auto& number : {option.text, option.tolerance})
             if (auto error = ambiguous_number_error(number);
-                q.kind == question_kind::number && !error.empty())
+                question.kind == question_kind::number && !error.empty())
                 return error;
     }
     return {};
@@ -65,18 +67,18 @@ bool is_digit_code(std::string_view text)
 }
 
 // Equal for questions that a student can't tell apart, and with `with_answers` for those that are graded alike.
-std::set<std::string> deduplication_key(const question& q, bool with_answers)
+std::set<std::string> deduplication_key(const question& question, bool with_answers)
 {
-    std::set<std::string> out{"?" + q.text};
-    if (with_answers && q.is_case_sensitive)
+    std::set<std::string> out{"?" + question.text};
+    if (with_answers && question.is_case_sensitive)
         out.insert("case");
-    if (with_answers && q.has_alternatives())
+    if (with_answers && question.has_alternatives())
         out.insert("any");
-    for (const auto& o : q.options)
+    for (const auto& option : question.options)
         if (with_answers)
-            out.insert((o.is_correct ? "=" : "~") + o.text + "±" + o.tolerance);
-        else if (q.is_multiple_choice())
-            out.insert("~" + o.text);
+            out.insert((option.is_correct ? "=" : "~") + option.text + "±" + option.tolerance);
+        else if (question.is_multiple_choice())
+            out.insert("~" + option.text);
     return out;
 }
 
@@ -120,47 +122,48 @@ std::string normalize_text(std::string_view text)
     return out;
 }
 
-question_error validate_question(question& q)
+question_error validate_question(question& question)
 {
-    q.text = normalize_text(q.text);
-    q.order = q.is_multiple_choice() ? q.order : option_order::shuffled;
-    q.is_case_sensitive = q.is_case_sensitive && q.kind == question_kind::text;
-    bool is_broken = input::has_invalid_bytes(q.text);
-    for (auto& o : q.options) {
-        o.text = normalize_text(o.text);
-        o.is_correct = o.is_correct || !q.is_multiple_choice();
-        o.tolerance = q.kind == question_kind::number ? input::clean_text(o.tolerance) : "";
-        if (parse_decimal(o.tolerance) == 0.0)
-            o.tolerance.clear();
-        is_broken = is_broken || input::has_invalid_bytes(o.text);
+    question.text = normalize_text(question.text);
+    question.order = question.is_multiple_choice() ? question.order : option_order::shuffled;
+    question.is_case_sensitive = question.is_case_sensitive && question.kind == question_kind::text;
+    bool is_broken = input::has_invalid_bytes(question.text);
+    for (auto& option : question.options) {
+        option.text = normalize_text(option.text);
+        option.is_correct = option.is_correct || !question.is_multiple_choice();
+        option.tolerance = question.kind == question_kind::number ? input::clean_text(option.tolerance) : "";
+        if (parse_decimal(option.tolerance) == 0.0)
+            option.tolerance.clear();
+        is_broken = is_broken || input::has_invalid_bytes(option.text);
     }
-    std::erase_if(q.options, [](const option& o) { return o.text.empty(); });
-    if (q.text.empty())
+    std::erase_if(question.options, [](const option& option) { return option.text.empty(); });
+    if (question.text.empty())
         return {"text", error_message(say("The question has no text."))};
-    if (site::utf8_length(q.text) > max_question_length)
+    if (site::utf8_length(question.text) > max_question_length)
         return {
             "text", error_message(say("A question can have up to {max} characters."), max_question_length)};
     if (is_broken)
         return {
             "text", error_message(say("This question contains unreadable characters. Enter them again."))};
-    if (q.options.size() > max_options)
+    if (question.options.size() > max_options)
         return {"options", error_message(say("A question can have up to {max} options."), max_options)};
-    return {"options", q.is_multiple_choice() ? validate_options(q) : validate_accepted_answers(q)};
+    return {"options",
+        question.is_multiple_choice() ? validate_options(question) : validate_accepted_answers(question)};
 }
 
-void set_accepted_answers(question& q, const std::vector<std::string>& answers)
+void set_accepted_answers(question& question, const std::vector<std::string>& answers)
 {
-    q.kind = question_kind::number;
-    q.options.clear();
+    question.kind = question_kind::number;
+    question.options.clear();
     for (const auto& answer : answers) {
-        q.options.push_back(parse_number_with_tolerance(answer));
-        if (const auto& o = q.options.back();
+        question.options.push_back(parse_number_with_tolerance(answer));
+        if (const auto& o = question.options.back();
             !parse_decimal(o.text) || (o.tolerance.empty() && is_digit_code(o.text)))
-            q.kind = question_kind::text;
+            question.kind = question_kind::text;
     }
-    if (q.kind == question_kind::text)
+    if (question.kind == question_kind::text)
         for (std::size_t n = 0; n < answers.size(); ++n)
-            q.options[n] = {answers[n], true};
+            question.options[n] = {answers[n], true};
 }
 
 option parse_number_with_tolerance(std::string_view entered)
@@ -175,28 +178,30 @@ void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<ques
 {
     std::map<std::set<std::string>, const question*> known;
     std::set<std::int64_t> steps;
-    for (const auto& q : present) {
-        known.emplace(deduplication_key(q, false), &q);
-        if (q.step_id)
-            steps.insert(*q.step_id);
+    for (const auto& question : present) {
+        known.emplace(deduplication_key(question, false), &question);
+        if (question.step_id)
+            steps.insert(*question.step_id);
     }
     auto count = present.size();
-    for (auto& d : drafts) {
-        if (!d.error.empty())
+    for (auto& draft : drafts) {
+        if (!draft.error.empty())
             continue;
-        const auto key = deduplication_key(d.parsed, false);
+        const auto key = deduplication_key(draft.parsed, false);
         const auto same = known.find(key);
-        if (d.parsed.step_id && steps.contains(*d.parsed.step_id))
-            d.is_duplicate = true;
+        if (draft.parsed.step_id && steps.contains(*draft.parsed.step_id))
+            draft.is_duplicate = true;
         else if (same != known.end()) {
-            d.is_duplicate = deduplication_key(*same->second, true) == deduplication_key(d.parsed, true);
-            if (!d.is_duplicate)
-                d.error = error_message(say("This question already exists with a different correct answer."));
+            draft.is_duplicate =
+                deduplication_key(*same->second, true) == deduplication_key(draft.parsed, true);
+            if (!draft.is_duplicate)
+                draft.error =
+                    error_message(say("This question already exists with a different correct answer."));
         }
         else if (++count > max_questions)
-            d.error = error_message(say("An exam can have up to {max} questions."), max_questions);
+            draft.error = error_message(say("An exam can have up to {max} questions."), max_questions);
         else
-            known.emplace(key, &d.parsed);
+            known.emplace(key, &draft.parsed);
     }
 }
 

@@ -28,8 +28,8 @@ struct question_error
     input::error_message message{}; // empty: the question is valid
 };
 
-// Normalizes the texts of `q`, and returns its first validation error.
-question_error validate_question(question& q);
+// Normalizes the texts of `question`, and returns its first validation error.
+question_error validate_question(question& question);
 
 // Asks an author or a student which number "1,500" is. Empty unless `text` has two readings.
 input::error_message ambiguous_number_error(std::string_view text);
@@ -37,9 +37,9 @@ input::error_message ambiguous_number_error(std::string_view text);
 // Splits "3.14 ± 0.01" at its sign, which may also be +- or +/-. Checks nothing.
 option parse_number_with_tolerance(std::string_view entered);
 
-// Makes `q` a question without options that accepts `answers`. It is a `number` question if all of them are
+// Makes `question` a question without options that accepts `answers`. It is a `number` question if all of them are
 // numbers ("3.14", "3,14 ± 0,01"), and a `text` question otherwise ("1 2 3", "007", "+380").
-void set_accepted_answers(question& q, const std::vector<std::string>& answers);
+void set_accepted_answers(question& question, const std::vector<std::string>& answers);
 
 // A question that was read from somewhere and is not stored yet.
 struct question_draft

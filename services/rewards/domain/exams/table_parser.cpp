@@ -82,14 +82,15 @@ question_row parse_row_by_header(const input::table_row& row, const std::vector<
 {
     question_row out;
     bool are_wrong = false;
-    for (std::size_t n = 0; n < std::min(roles.size(), row.cells.size()); ++n)
-        if (roles[n] == column_role::text && out.text.empty())
-            out.text = row.cells[n];
-        else if (roles[n] == column_role::answer && !row.cells[n].empty())
-            out.answer += (out.answer.empty() ? "" : " | ") + row.cells[n];
-        else if (roles[n] == column_role::option || roles[n] == column_role::wrong_option) {
-            out.options.push_back({row.cells[n]});
-            are_wrong = are_wrong || (roles[n] == column_role::wrong_option && !row.cells[n].empty());
+    for (std::size_t column = 0; column < std::min(roles.size(), row.cells.size()); ++column)
+        if (roles[column] == column_role::text && out.text.empty())
+            out.text = row.cells[column];
+        else if (roles[column] == column_role::answer && !row.cells[column].empty())
+            out.answer += (out.answer.empty() ? "" : " | ") + row.cells[column];
+        else if (roles[column] == column_role::option || roles[column] == column_role::wrong_option) {
+            out.options.push_back({row.cells[column]});
+            are_wrong =
+                are_wrong || (roles[column] == column_role::wrong_option && !row.cells[column].empty());
         }
     while (!out.options.empty() && out.options.back().text.empty())
         out.options.pop_back();
@@ -122,7 +123,8 @@ question_row parse_headerless_row(const input::table_row& row, std::size_t first
     question_row out{row.cell(first)};
     for (auto n = first + 1; n < row.cells.size(); ++n)
         out.options.push_back({row.cells[n]});
-    const auto filled = std::ranges::count_if(out.options, [](const option& o) { return !o.text.empty(); });
+    const auto filled =
+        std::ranges::count_if(out.options, [](const option& option) { return !option.text.empty(); });
     if (filled == 1) {
         out.answer = out.options.back().text;
         out.options.clear();
@@ -233,10 +235,10 @@ question_table parse_question_table(const input::table& table)
         [](const auto& row) { return !row.matches.by_position.empty() && row.matches.by_text.empty(); });
     const bool uses_texts = std::ranges::any_of(rows,
         [](const auto& row) { return row.matches.by_position.empty() && !row.matches.by_text.empty(); });
-    for (std::size_t n = 0; n < rows.size(); ++n) {
-        auto& d = out.drafts.emplace_back(row_to_draft(std::move(rows[n]), uses_positions, uses_texts));
-        d.line = table.rows[first + n].line;
-        d.source = row_source_text(table.rows[first + n]);
+    for (std::size_t index = 0; index < rows.size(); ++index) {
+        auto& d = out.drafts.emplace_back(row_to_draft(std::move(rows[index]), uses_positions, uses_texts));
+        d.line = table.rows[first + index].line;
+        d.source = row_source_text(table.rows[first + index]);
     }
     return out;
 }

@@ -43,13 +43,13 @@ std::u32string typed_text_key(std::string_view text, bool is_case_sensitive)
 {
     constexpr std::u32string_view quotes = U"“”„«»"; // phones put these in place of "
     std::u32string out;
-    for (auto c : input::to_code_points(input::normalize_ascii(text))) {
+    for (auto character : input::to_code_points(input::normalize_ascii(text))) {
         if (!is_case_sensitive)
-            c = input::upper_case(c) == U'Ё' ? U'Е' : input::upper_case(c);
-        if (c == U'…')
+            character = input::upper_case(character) == U'Ё' ? U'Е' : input::upper_case(character);
+        if (character == U'…')
             out += U"...";
-        else if (c != U' ' || !out.ends_with(U' '))
-            out += quotes.find(c) == quotes.npos ? c : U'"';
+        else if (character != U' ' || !out.ends_with(U' '))
+            out += quotes.find(character) == quotes.npos ? character : U'"';
     }
     return out;
 }
@@ -67,13 +67,13 @@ std::vector<std::string> number_readings(std::string_view text)
     if (written.size() > max_length)
         return {};
     std::vector<std::string> out;
-    std::smatch m;
-    if (std::regex_match(written, m, plain))
-        out.push_back(join_number(m[1], m[2], m[3]) + m[4].str());
+    std::smatch match;
+    if (std::regex_match(written, match, plain))
+        out.push_back(join_number(match[1], match[2], match[3]) + match[4].str());
     // None of the site's languages groups digits with a point, so only a needless last zero raises a doubt.
     const bool is_fraction = !out.empty() && written.find('.') != written.npos && !written.ends_with('0');
-    if (!is_fraction && std::regex_match(written, m, grouped))
-        out.push_back(join_number(m[1], m[2], m[4]));
+    if (!is_fraction && std::regex_match(written, match, grouped))
+        out.push_back(join_number(match[1], match[2], match[4]));
     std::erase_if(out, [](const auto& reading) { return !value_of_reading(reading); });
     return out;
 }

@@ -18,9 +18,9 @@ struct planner_input
 };
 
 // Manual sending is a rule without limits of its own, for students who finished in the last 30 days.
-inline rule manual_gift_rule(const bot_snapshot& w, std::optional<std::string> gift_id = {})
+inline rule manual_gift_rule(const bot_snapshot& snapshot, std::optional<std::string> gift_id = {})
 {
-    return {.gift_id = std::move(gift_id), .since = w.now - thirty_days};
+    return {.gift_id = std::move(gift_id), .since = snapshot.now - thirty_days};
 }
 
 struct dry_run
@@ -29,12 +29,13 @@ struct dry_run
     std::vector<decision> decisions;
 
     // The manual gift is `gift_id`, or else the cheapest.
-    explicit dry_run(const planner_input& s, std::optional<std::string> gift_id = {}) : rules(s.rules)
+    explicit dry_run(const planner_input& planning, std::optional<std::string> gift_id = {})
+        : rules(planning.rules)
     {
-        if (const auto cheapest = cheapest_matching_gift({}, s.snapshot.catalog); cheapest && !gift_id)
+        if (const auto cheapest = cheapest_matching_gift({}, planning.snapshot.catalog); cheapest && !gift_id)
             gift_id = cheapest->gift_id;
-        rules.push_back(manual_gift_rule(s.snapshot, std::move(gift_id)));
-        decisions = plan_gifts(s.snapshot, s.spent, rules, s.occasions).decisions;
+        rules.push_back(manual_gift_rule(planning.snapshot, std::move(gift_id)));
+        decisions = plan_gifts(planning.snapshot, planning.spent, rules, planning.occasions).decisions;
     }
 };
 

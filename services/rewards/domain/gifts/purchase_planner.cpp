@@ -12,97 +12,106 @@ namespace {
 
 constexpr auto unbounded = std::numeric_limits<std::int64_t>::max();
 
-auto gift_sort_key(const gift& g)
+auto gift_sort_key(const gift& gift)
 {
     return std::tuple<std::int64_t, std::int64_t, std::string_view>(
-        g.total.value_or(unbounded), -g.stars, g.gift_id);
+        gift.total.value_or(unbounded), -gift.stars, gift.gift_id);
 }
 
-bool matches_filters(const rule& r, const gift& g)
+bool matches_filters(const rule& rule, const gift& gift)
 {
-    if (g.stars < r.min_price_stars.value_or(0) || g.stars > r.max_price_stars.value_or(unbounded))
+    if (gift.stars < rule.min_price_stars.value_or(0) ||
+        gift.stars > rule.max_price_stars.value_or(unbounded))
         return false;
-    if (!r.min_supply && !r.max_supply)
+    if (!rule.min_supply && !rule.max_supply)
         return true;
-    return g.total && *g.total >= r.min_supply.value_or(0) && *g.total <= r.max_supply.value_or(unbounded);
+    return gift.total && *gift.total >= rule.min_supply.value_or(0) &&
+           *gift.total <= rule.max_supply.value_or(unbounded);
 }
 
-bool rule_applies_to(const rule& r, const occasion& o)
+bool rule_applies_to(const rule& rule, const occasion& occasion)
 {
-    return r.occasion == o.kind() && (!r.course_id || std::ranges::count(o.courses, *r.course_id) > 0) &&
-           std::ranges::count(o.closed_for, r.channel.value_or("")) == 0;
+    return rule.occasion == occasion.kind() &&
+           (!rule.course_id || std::ranges::count(occasion.courses, *rule.course_id) > 0) &&
+           std::ranges::count(occasion.closed_for, rule.channel.value_or("")) == 0;
 }
 
-expense make_expense(const rule& r, const occasion& o, const gift& g)
+expense make_expense(const rule& rule, const occasion& occasion, const gift& gift)
 {
-    const auto person = o.user_id ? base::to_string(*o.user_id) : std::string();
-    return {r.rule_id, person, r.channel.value_or(person), g.gift_id, g.stars};
+    const auto person = occasion.user_id ? base::to_string(*occasion.user_id) : std::string();
+    return {rule.rule_id, person, rule.channel.value_or(person), gift.gift_id, gift.stars};
 }
 
 std::optional<reason> check_gift_available(
-    const ledger& spent, const rule& r, const occasion& o, const gift& g)
+    const ledger& spent, const rule& rule, const occasion& occasion, const gift& gift)
 {
-    const auto agreed = o.approved_gift ? std::optional(o.approved_gift->stars)
-                        : r.gift_id     ? r.max_price_stars
-                                        : std::nullopt;
-    if (agreed && *agreed != g.stars)
-        return reason{"price_changed", g.stars, agreed};
-    if (!matches_filters(r, g) || r.gift_id.value_or(g.gift_id) != g.gift_id ||
-        (!o.user_id && o.id != g.gift_id))
+    const auto agreed = occasion.approved_gift ? std::optional(occasion.approved_gift->stars)
+                        : rule.gift_id         ? rule.max_price_stars
+                                               : std::nullopt;
+    if (agreed && *agreed != gift.stars)
+        return reason{"price_changed", gift.stars, agreed};
+    if (!matches_filters(rule, gift) || rule.gift_id.value_or(gift.gift_id) != gift.gift_id ||
+        (!occasion.user_id && occasion.id != gift.gift_id))
         return reason{"no_gift_fits"};
-    if (r.channel && g.total)
+    if (rule.channel && gift.total)
         return reason{"limited_for_channel"};
-    if (g.remaining && *g.remaining <= spent.count_pending_gifts(g.gift_id))
+    if (gift.remaining && *gift.remaining <= spent.count_pending_gifts(gift.gift_id))
         return reason{"sold_out"};
     return std::nullopt;
 }
 
 std::optional<reason> check_budget(
-    const bot_snapshot& w, const ledger& spent, const rule& r, const expense& s)
+    const bot_snapshot& snapshot, const ledger& spent, const rule& gift_rule, const expense& expense)
 {
-    if (const auto n = spent.gifts_sent_by_rule(r.rule_id, s.person) + 1;
-        !s.person.empty() && n > r.max_gifts_per_person.value_or(unbounded))
-        return reason{"over_person_limit", n, r.max_gifts_per_person};
-    if (const auto n = spent.stars_spent_by_rule(r.rule_id, base::time_point::min()) + s.stars;
-        n > r.max_total_stars.value_or(unbounded))
-        return reason{"over_total_limit", n, r.max_total_stars};
-    if (const auto n = spent.stars_spent_by_rule(r.rule_id, w.now - one_day) + s.stars;
-        n > r.max_stars_per_day.value_or(unbounded))
-        return reason{"over_day_limit", n, r.max_stars_per_day};
-    if (const auto n = spent.stars_spent_by_bot(w.now - one_day) + s.stars; n > w.max_stars_per_day)
-        return reason{"over_limit", n, w.max_stars_per_day};
-    const auto for_rule = spendable_stars(w, spent, r);
+    if (const auto n = spent.gifts_sent_by_rule(gift_rule.rule_id, expense.person) + 1;
+        !expense.person.empty() && n > gift_rule.max_gifts_per_person.value_or(unbounded))
+        return reason{"over_person_limit", n, gift_rule.max_gifts_per_person};
+    if (const auto n = spent.stars_spent_by_rule(gift_rule.rule_id, base::time_point::min()) + expense.stars;
+        n > gift_rule.max_total_stars.value_or(unbounded))
+        return reason{"over_total_limit", n, gift_rule.max_total_stars};
+    if (const auto n = spent.stars_spent_by_rule(gift_rule.rule_id, snapshot.now - one_day) + expense.stars;
+        n > gift_rule.max_stars_per_day.value_or(unbounded))
+        return reason{"over_day_limit", n, gift_rule.max_stars_per_day};
+    if (const auto n = spent.stars_spent_by_bot(snapshot.now - one_day) + expense.stars;
+        n > snapshot.max_stars_per_day)
+        return reason{"over_limit", n, snapshot.max_stars_per_day};
+    const auto for_rule = spendable_stars(snapshot, spent, gift_rule);
     if (!for_rule)
         return reason{"balance_unknown"};
-    if (const auto by_hand = spendable_stars(w, spent, rule{}).value_or(0); s.stars > by_hand)
-        return reason{"not_enough_stars", s.stars, by_hand};
-    if (s.stars > *for_rule)
-        return reason{"kept_for_refunds", s.stars, for_rule};
+    if (const auto by_hand = spendable_stars(snapshot, spent, rule{}).value_or(0); expense.stars > by_hand)
+        return reason{"not_enough_stars", expense.stars, by_hand};
+    if (expense.stars > *for_rule)
+        return reason{"kept_for_refunds", expense.stars, for_rule};
     return std::nullopt;
 }
 
-std::optional<reason> check_occasion_eligible(const bot_snapshot& w, const rule& r, const occasion& o)
+std::optional<reason> check_occasion_eligible(
+    const bot_snapshot& snapshot, const rule& rule, const occasion& occasion)
 {
-    if (r.stop_reason)
+    if (rule.stop_reason)
         return reason{"rule_stopped"};
-    if (o.at < r.since)
+    if (occasion.at < rule.since)
         return reason{"before_rule"};
-    if (!r.requires_approval && o.failed_at && *o.failed_at > w.now - one_day)
+    if (!rule.requires_approval && occasion.failed_at && *occasion.failed_at > snapshot.now - one_day)
         return reason{"tried_recently"};
-    if (w.catalog.empty())
+    if (snapshot.catalog.empty())
         return reason{"catalog_unknown"};
     return std::nullopt;
 }
 
 // `ranked` is the catalog in the order of gift_sort_key(). If no gift is allowed, the cheapest says why.
-decision choose_gift(const bot_snapshot& w, const std::vector<const gift*>& ranked, const ledger& spent,
-    const rule& r, const occasion& o)
+decision choose_gift(const bot_snapshot& snapshot, const std::vector<const gift*>& ranked,
+    const ledger& spent, const rule& rule, const occasion& occasion)
 {
-    if (auto why = check_occasion_eligible(w, r, o))
+    if (auto why = check_occasion_eligible(snapshot, rule, occasion))
         return {.skip_reason = std::move(why)};
-    const auto named = o.approved_gift ? o.approved_gift->gift_id : o.user_id ? r.gift_id : o.id;
+    const auto named = occasion.approved_gift ? occasion.approved_gift->gift_id
+                       : occasion.user_id     ? rule.gift_id
+                                              : occasion.id;
     decision out{.skip_reason = reason{named ? "gone" : "no_gift_fits"}};
-    const auto fits = [&](const gift& g) { return named ? *named == g.gift_id : matches_filters(r, g); };
+    const auto fits = [&](const gift& gift) {
+        return named ? *named == gift.gift_id : matches_filters(rule, gift);
+    };
     // A budget that is too small for the cheapest gift is too small for all: most of a long list ends here.
     const gift* cheapest = nullptr;
     for (const auto* g : ranked)
@@ -110,25 +119,25 @@ decision choose_gift(const bot_snapshot& w, const std::vector<const gift*>& rank
             cheapest = g;
     if (!cheapest)
         return out;
-    if (const auto why = check_budget(w, spent, r, make_expense(r, o, *cheapest)))
+    if (const auto why = check_budget(snapshot, spent, rule, make_expense(rule, occasion, *cheapest)))
         return {.chosen_gift = *cheapest,
-            .skip_reason = check_gift_available(spent, r, o, *cheapest).value_or(*why)};
-    for (const auto* g : ranked) {
-        if (!fits(*g))
+            .skip_reason = check_gift_available(spent, rule, occasion, *cheapest).value_or(*why)};
+    for (const auto* gift : ranked) {
+        if (!fits(*gift))
             continue;
-        const auto s = make_expense(r, o, *g);
-        auto why = check_gift_available(spent, r, o, *g);
+        const auto expense = make_expense(rule, occasion, *gift);
+        auto why = check_gift_available(spent, rule, occasion, *gift);
         if (!why)
-            why = check_budget(w, spent, r, s);
+            why = check_budget(snapshot, spent, rule, expense);
         // These two come last: they promise that the gift follows once they are over.
-        if (!why && spent.is_pending(s.gift_id, s.receiver))
-            return {.chosen_gift = *g, .skip_reason = reason{"earlier_unsettled"}};
-        if (!why && !r.channel && !o.has_met)
-            return {.chosen_gift = *g, .skip_reason = reason{"no_chat_with_bot"}};
+        if (!why && spent.is_pending(expense.gift_id, expense.receiver))
+            return {.chosen_gift = *gift, .skip_reason = reason{"earlier_unsettled"}};
+        if (!why && !rule.channel && !occasion.has_met)
+            return {.chosen_gift = *gift, .skip_reason = reason{"no_chat_with_bot"}};
         if (!why)
-            return {.chosen_gift = *g};
-        if (!out.chosen_gift || g->stars <= out.chosen_gift->stars)
-            out = {.chosen_gift = *g, .skip_reason = std::move(why)};
+            return {.chosen_gift = *gift};
+        if (!out.chosen_gift || gift->stars <= out.chosen_gift->stars)
+            out = {.chosen_gift = *gift, .skip_reason = std::move(why)};
     }
     return out;
 }
@@ -137,11 +146,11 @@ std::vector<std::size_t> sort_occasions_by_priority(
     const std::vector<occasion>& occasions, const std::vector<const gift*>& ranked)
 {
     const auto key_of = [&](std::size_t i) {
-        const auto& o = occasions[i];
-        const auto is_it = [&o](const gift* g) { return g->gift_id == o.id; };
+        const auto& occasion = occasions[i];
+        const auto is_it = [&occasion](const gift* gift) { return gift->gift_id == occasion.id; };
         const auto rank =
-            o.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_it) - ranked.begin() + 1;
-        return std::tuple(rank, o.at, std::string_view(o.id));
+            occasion.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_it) - ranked.begin() + 1;
+        return std::tuple(rank, occasion.at, std::string_view(occasion.id));
     };
     std::vector<std::size_t> out(occasions.size());
     std::iota(out.begin(), out.end(), 0);
@@ -151,11 +160,11 @@ std::vector<std::size_t> sort_occasions_by_priority(
 
 } // namespace
 
-gift_plan plan_gifts(const bot_snapshot& w, ledger spent, const std::vector<rule>& rules,
+gift_plan plan_gifts(const bot_snapshot& snapshot, ledger spent, const std::vector<rule>& rules,
     const std::vector<occasion>& occasions)
 {
     std::vector<const gift*> ranked;
-    for (const auto& g : w.catalog)
+    for (const auto& g : snapshot.catalog)
         ranked.push_back(&g);
     std::sort(ranked.begin(), ranked.end(),
         [](const gift* a, const gift* b) { return gift_sort_key(*a) < gift_sort_key(*b); });
@@ -165,38 +174,40 @@ gift_plan plan_gifts(const bot_snapshot& w, ledger spent, const std::vector<rule
     std::set<std::pair<std::size_t, std::optional<std::string>>> served; // occasion and channel
     for (std::size_t ordinal = 0; ordinal < rules.size(); ++ordinal)
         for (const auto index : order) {
-            const auto& r = rules[ordinal];
-            const auto& o = occasions[index];
-            if (!rule_applies_to(r, o) || served.contains({index, r.channel}))
+            const auto& rule = rules[ordinal];
+            const auto& occasion = occasions[index];
+            if (!rule_applies_to(rule, occasion) || served.contains({index, rule.channel}))
                 continue;
-            auto& d = out.decisions.emplace_back(choose_gift(w, ranked, out.spent, r, o));
-            d.occasion = index;
-            d.rule = ordinal;
-            if (d.chosen_gift && !d.skip_reason) {
-                out.spent.add_expense(make_expense(r, o, *d.chosen_gift));
-                served.emplace(index, r.channel);
+            auto& decision =
+                out.decisions.emplace_back(choose_gift(snapshot, ranked, out.spent, rule, occasion));
+            decision.occasion = index;
+            decision.rule = ordinal;
+            if (decision.chosen_gift && !decision.skip_reason) {
+                out.spent.add_expense(make_expense(rule, occasion, *decision.chosen_gift));
+                served.emplace(index, rule.channel);
             }
         }
     return out;
 }
 
-std::optional<gift> cheapest_matching_gift(const rule& r, const std::vector<gift>& catalogue)
+std::optional<gift> cheapest_matching_gift(const rule& rule, const std::vector<gift>& catalogue)
 {
-    const auto key_of = [](const gift& g) { return std::tuple(g.stars, g.total.has_value()); };
+    const auto key_of = [](const gift& gift) { return std::tuple(gift.stars, gift.total.has_value()); };
     std::optional<gift> out;
-    for (const auto& g : catalogue)
-        if (r.gift_id.value_or(g.gift_id) == g.gift_id && matches_filters(r, g) &&
-            (!out || key_of(g) < key_of(*out)))
-            out = g;
+    for (const auto& gift : catalogue)
+        if (rule.gift_id.value_or(gift.gift_id) == gift.gift_id && matches_filters(rule, gift) &&
+            (!out || key_of(gift) < key_of(*out)))
+            out = gift;
     return out;
 }
 
-std::optional<std::int64_t> spendable_stars(const bot_snapshot& w, const ledger& spent, const rule& r)
+std::optional<std::int64_t> spendable_stars(
+    const bot_snapshot& snapshot, const ledger& spent, const rule& rule)
 {
-    if (!w.balance)
+    if (!snapshot.balance)
         return std::nullopt;
     return std::max<std::int64_t>(
-        0, *w.balance - spent.pending_stars() - (r.requires_approval ? 0 : w.reserve));
+        0, *snapshot.balance - spent.pending_stars() - (rule.requires_approval ? 0 : snapshot.reserve));
 }
 
 } // namespace coursegate::rewards::gifts

@@ -60,13 +60,14 @@ struct gift_plan
 // closed for its recipient, by `closed_for` or by an earlier rule's purchase. Students come in the order in which they
 // finished. Gifts come rarest first, then most expensive, then by id; a rule takes the first gift that its limits
 // allow. The order of `occasions` and of the catalog does not matter.
-gift_plan plan_gifts(const bot_snapshot& w, ledger spent, const std::vector<rule>& rules,
+gift_plan plan_gifts(const bot_snapshot& snapshot, ledger spent, const std::vector<rule>& rules,
     const std::vector<occasion>& occasions);
 
 // The cheapest gift of the catalog that the rule's ranges allow.
-std::optional<gift> cheapest_matching_gift(const rule& r, const std::vector<gift>& catalogue);
+std::optional<gift> cheapest_matching_gift(const rule& rule, const std::vector<gift>& catalogue);
 
 // What the rule may take from the balance; nullopt if the balance is not known. Never negative.
-std::optional<std::int64_t> spendable_stars(const bot_snapshot& w, const ledger& spent, const rule& r);
+std::optional<std::int64_t> spendable_stars(
+    const bot_snapshot& snapshot, const ledger& spent, const rule& rule);
 
 } // namespace coursegate::rewards::gifts

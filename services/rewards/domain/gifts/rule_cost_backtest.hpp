@@ -35,7 +35,7 @@ struct backtest
 // Plans each occasion at its own time, and those that got nothing again once a day. The rule's limits and the
 // operator's `max_stars_per_day` apply; the balance is unlimited, and every purchase succeeds. `history` is in the order of
 // time; its first catalog also stands for the time before it.
-backtest run_backtest(rule r, std::vector<occasion> occasions, const std::vector<catalog_change>& history,
+backtest run_backtest(rule rule, std::vector<occasion> occasions, const std::vector<catalog_change>& history,
     std::int64_t max_stars_per_day, base::time_point now);
 
 } // namespace coursegate::rewards::gifts

@@ -67,11 +67,11 @@ std::vector<std::string_view> reason_codes()
 texts::phrase describe_skip_reason(const reason& why)
 {
     const auto found = std::ranges::find(reason_messages, why.code, &reason_message::code);
-    const auto& w = found == reason_messages.end() ? reason_messages.front() : *found;
-    if (!why.needed || !why.allowed || w.with_values.empty())
-        return {w.plain};
-    return {
-        w.with_values, {{"needed", std::to_string(*why.needed)}, {"allowed", std::to_string(*why.allowed)}}};
+    const auto& entry = found == reason_messages.end() ? reason_messages.front() : *found;
+    if (!why.needed || !why.allowed || entry.with_values.empty())
+        return {entry.plain};
+    return {entry.with_values,
+        {{"needed", std::to_string(*why.needed)}, {"allowed", std::to_string(*why.allowed)}}};
 }
 
 } // namespace coursegate::rewards::gifts

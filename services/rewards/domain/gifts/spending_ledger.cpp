@@ -28,13 +28,13 @@ std::int64_t ledger::account::stars_spent_after(base::time_point after) const
     return pending + sums.back().second - (later == sums.begin() ? 0 : std::prev(later)->second);
 }
 
-void ledger::add_expense(const expense& s)
+void ledger::add_expense(const expense& expense)
 {
-    all_.add_expense(s.stars, s.paid_at);
-    of_rules_[s.rule_id].add_expense(s.stars, s.paid_at);
-    ++gifts_of_people_[{s.rule_id, s.person}];
-    if (!s.paid_at)
-        pending_recipients_[s.gift_id].insert(s.receiver);
+    all_.add_expense(expense.stars, expense.paid_at);
+    of_rules_[expense.rule_id].add_expense(expense.stars, expense.paid_at);
+    ++gifts_of_people_[{expense.rule_id, expense.person}];
+    if (!expense.paid_at)
+        pending_recipients_[expense.gift_id].insert(expense.receiver);
 }
 
 void ledger::mark_pending_paid(base::time_point at)

@@ -28,7 +28,7 @@ class ledger
 {
 public:
     // Paid expenses must come in the order of `paid_at`.
-    void add_expense(const expense& s);
+    void add_expense(const expense& expense);
     // All pending expenses become paid at this time.
     void mark_pending_paid(base::time_point at);
 

@@ -21,30 +21,32 @@ const base::uuid& require_student_id(const visitor& who)
     return who.user_id;
 }
 
-nlohmann::json student_exam_or_question_json(const exam_taker& t)
+nlohmann::json student_exam_or_question_json(const exam_taker& taker)
 {
     auto lessons = nlohmann::json::array();
-    for (const auto& l : t.lessons_to_review)
+    for (const auto& l : taker.lessons_to_review)
         lessons.push_back({{"lesson_id", l.lesson_id}, {"title", l.title}});
-    return {{"exam_id", site::json_of(t.settings.exam_id)}, {"course_id", t.settings.course_id},
-        {"title", t.settings.title}, {"question_count", t.settings.attempt_size()},
-        {"minutes", t.settings.minutes}, {"pass_percent", t.settings.pass_percent},
-        {"attempts_left", t.attempts_left}, {"retake_available_at", site::json_of(t.retake_available_at)},
-        {"blocked_reason", site::json_of(t.start_blocker())}, {"attempts", site::json_of(t.attempts)},
+    return {{"exam_id", site::json_of(taker.settings.exam_id)}, {"course_id", taker.settings.course_id},
+        {"title", taker.settings.title}, {"question_count", taker.settings.attempt_size()},
+        {"minutes", taker.settings.minutes}, {"pass_percent", taker.settings.pass_percent},
+        {"attempts_left", taker.attempts_left},
+        {"retake_available_at", site::json_of(taker.retake_available_at)},
+        {"blocked_reason", site::json_of(taker.start_blocker())}, {"attempts", site::json_of(taker.attempts)},
         {"lessons_to_review", lessons}};
 }
 
 // The options of a `text` or `number` question are its correct answers, so they are not sent.
-nlohmann::json student_exam_or_question_json(const answered_question& q, std::int64_t ordinal)
+nlohmann::json student_exam_or_question_json(const answered_question& answered, std::int64_t ordinal)
 {
     auto options = nlohmann::json::array();
-    if (q.content.is_multiple_choice())
-        for (std::size_t n = 0; n < q.content.options.size(); ++n)
-            options.push_back(labelled_option(q.content, n));
-    return {{"ordinal", ordinal}, {"kind", site::json_of(q.content.kind)}, {"question", q.content.text},
-        {"options", options}, {"selected_options", q.given.picked}, {"text", q.given.text},
-        {"version", q.version}, {"is_case_sensitive", q.content.is_case_sensitive},
-        {"clarification", clarifying_question(q.content, q.given).in_english()}};
+    if (answered.content.is_multiple_choice())
+        for (std::size_t n = 0; n < answered.content.options.size(); ++n)
+            options.push_back(labelled_option(answered.content, n));
+    return {{"ordinal", ordinal}, {"kind", site::json_of(answered.content.kind)},
+        {"question", answered.content.text}, {"options", options},
+        {"selected_options", answered.given.picked}, {"text", answered.given.text},
+        {"version", answered.version}, {"is_case_sensitive", answered.content.is_case_sensitive},
+        {"clarification", clarifying_question(answered.content, answered.given).in_english()}};
 }
 
 nlohmann::json load_attempt_json(db::transaction& tx, const visitor& who, const base::uuid& attempt_id)

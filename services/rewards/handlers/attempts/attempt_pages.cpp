@@ -25,49 +25,50 @@ std::string student_exam_path(const base::uuid& exam_id)
 // ---- Before and after an attempt ----
 
 // A student who may retake the exam does not see them: further attempts draw from the same questions.
-bool may_see_missed_questions(const exam_taker& t)
+bool may_see_missed_questions(const exam_taker& taker)
 {
-    return !t.attempts.empty() && (t.is_staff || t.has_passed());
+    return !taker.attempts.empty() && (taker.is_staff || taker.has_passed());
 }
 
-nlohmann::json attempt_result_data(const exam_attempt& s, const site::page_translator& tr)
+nlohmann::json attempt_result_data(const exam_attempt& attempt, const site::page_translator& tr)
 {
-    const int right = s.correct_count.value_or(0);
-    return {{"right", right}, {"of", s.question_count}, {"percent", percent_correct(right, s.question_count)},
-        {"mark", s.pass_percent}, {"is_passed", s.is_passed.value_or(false)},
-        {"when", tr.format_time(s.started_at)}, {"ran_out", s.submitted_at >= s.ends_at}};
+    const int right = attempt.correct_count.value_or(0);
+    return {{"right", right}, {"of", attempt.question_count},
+        {"percent", percent_correct(right, attempt.question_count)}, {"mark", attempt.pass_percent},
+        {"is_passed", attempt.is_passed.value_or(false)}, {"when", tr.format_time(attempt.started_at)},
+        {"ran_out", attempt.submitted_at >= attempt.ends_at}};
 }
 
-site::page_part render_exam_intro(const context& ctx, const visitor& who, const exam_taker& t,
+site::page_part render_exam_intro(const context& ctx, const visitor& who, const exam_taker& taker,
     const std::vector<answered_question>& last_questions, const std::string& shop_path)
 {
     const site::page_translator tr(ctx.pages, who);
-    const auto& e = t.settings;
-    const auto obstacle = t.start_blocker();
-    nlohmann::json data{{"exam_title", e.title}, {"path", student_exam_path(e.exam_id)},
-        {"is_preview", t.is_staff}, {"drawn", e.attempt_size()}, {"minutes", e.minutes},
-        {"needed", correct_answers_needed(e.pass_percent, e.attempt_size())},
-        {"attempts_left", t.attempts_left}, {"retake_wait_minutes", e.retake_wait_minutes},
-        {"course_id", e.course_id}, {"shop_path", shop_path}, {"after", ""},
-        {"has_pause", e.retake_wait_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
+    const auto& exam = taker.settings;
+    const auto obstacle = taker.start_blocker();
+    nlohmann::json data{{"exam_title", exam.title}, {"path", student_exam_path(exam.exam_id)},
+        {"is_preview", taker.is_staff}, {"drawn", exam.attempt_size()}, {"minutes", exam.minutes},
+        {"needed", correct_answers_needed(exam.pass_percent, exam.attempt_size())},
+        {"attempts_left", taker.attempts_left}, {"retake_wait_minutes", exam.retake_wait_minutes},
+        {"course_id", exam.course_id}, {"shop_path", shop_path}, {"after", ""},
+        {"has_pause", exam.retake_wait_minutes > 0 && taker.attempts_left > 1 && !taker.is_staff},
         {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::cooldown ||
                           obstacle == attempt_blocker::courses_unfinished}};
     data["blocked_reason"][std::string(base::name_of(obstacle))] = true;
-    if (t.retake_available_at) // the sentence names a minute, and the pause is over by then
+    if (taker.retake_available_at) // the sentence names a minute, and the pause is over by then
         data["moment"] =
-            tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*t.retake_available_at));
-    if (!t.attempts.empty()) {
-        data["after"] = base::to_string(t.attempts.front().attempt_id);
-        data["result"] = attempt_result_data(t.attempts.front(), tr);
+            tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*taker.retake_available_at));
+    if (!taker.attempts.empty()) {
+        data["after"] = base::to_string(taker.attempts.front().attempt_id);
+        data["result"] = attempt_result_data(taker.attempts.front(), tr);
     }
-    for (std::size_t i = 1; i < t.attempts.size(); ++i)
-        data["earlier"].push_back(attempt_result_data(t.attempts[i], tr));
+    for (std::size_t i = 1; i < taker.attempts.size(); ++i)
+        data["earlier"].push_back(attempt_result_data(taker.attempts[i], tr));
     for (const auto& q : last_questions)
         if (!is_correct_answer(q.content, q.given))
             data["misses"].push_back({{"question", q.content.text}});
-    for (const auto& l : t.lessons_to_review)
+    for (const auto& l : taker.lessons_to_review)
         data["review"].push_back(
-            {{"lesson_id", l.lesson_id}, {"course_id", e.course_id}, {"lesson_title", l.title}});
+            {{"lesson_id", l.lesson_id}, {"course_id", exam.course_id}, {"lesson_title", l.title}});
     data["has_review"] = data.contains("review");
     data["has_earlier"] = data.contains("earlier");
     data["has_misses"] = data.contains("misses");
@@ -77,58 +78,61 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
 // ---- During an attempt ----
 
 // What exam.js needs after each request.
-nlohmann::json attempt_timer_json(const exam_attempt& s)
+nlohmann::json attempt_timer_json(const exam_attempt& attempt)
 {
-    return {{"is_open", s.is_open}, {"remaining_ms", s.remaining_ms},
-        {"has_time_back", s.extra_time_seconds > 0}};
+    return {{"is_open", attempt.is_open}, {"remaining_ms", attempt.remaining_ms},
+        {"has_time_back", attempt.extra_time_seconds > 0}};
 }
 
 // exam.css shows a note for each.
 BOOST_DEFINE_ENUM_CLASS(answer_state, none, saved, unclear)
 
-nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& q)
+nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& answered)
 {
-    const auto asked = clarifying_question(q.content, q.given);
+    const auto asked = clarifying_question(answered.content, answered.given);
     if (asked.empty())
-        return {{"state", base::name_of(q.given.empty() ? answer_state::none : answer_state::saved)},
+        return {{"state", base::name_of(answered.given.empty() ? answer_state::none : answer_state::saved)},
             {"clarification", ""}};
     return {{"state", base::name_of(answer_state::unclear)},
         {"clarification", site::translate_error(ctx.pages, who.language, asked)}};
 }
 
-nlohmann::json question_form_data(const answered_question& q, std::size_t ordinal, std::int64_t now_ms)
+nlohmann::json question_form_data(const answered_question& answered, std::size_t ordinal, std::int64_t now_ms)
 {
-    nlohmann::json out{{"ordinal", ordinal}, {"number", ordinal + 1}, {"question", q.content.text},
-        {"typed", q.given.text}, {"has_choice", q.content.is_multiple_choice()},
-        {"is_case_sensitive", q.content.is_case_sensitive},
-        {"version", std::min(max_answer_version, std::max(q.version + 1, now_ms))}, {"stored", q.version}};
-    out["kind_" + std::string(base::name_of(q.content.kind))] = true;
-    if (!q.content.is_multiple_choice())
+    nlohmann::json out{{"ordinal", ordinal}, {"number", ordinal + 1}, {"question", answered.content.text},
+        {"typed", answered.given.text}, {"has_choice", answered.content.is_multiple_choice()},
+        {"is_case_sensitive", answered.content.is_case_sensitive},
+        {"version", std::min(max_answer_version, std::max(answered.version + 1, now_ms))},
+        {"stored", answered.version}};
+    out["kind_" + std::string(base::name_of(answered.content.kind))] = true;
+    if (!answered.content.is_multiple_choice())
         return out; // its options are the correct answers
-    const auto& picked = q.given.picked;
-    for (std::size_t i = 0; i < q.content.options.size(); ++i) {
+    const auto& picked = answered.given.picked;
+    for (std::size_t i = 0; i < answered.content.options.size(); ++i) {
         const bool is_picked =
             std::find(picked.begin(), picked.end(), static_cast<std::int64_t>(i)) != picked.end();
         out["options"].push_back(
-            {{"index", i}, {"option", labelled_option(q.content, i)}, {"is_picked", is_picked}});
+            {{"index", i}, {"option", labelled_option(answered.content, i)}, {"is_picked", is_picked}});
     }
     return out;
 }
 
-site::page_part render_attempt(const context& ctx, const visitor& who, const exam_taker& t,
+site::page_part render_attempt(const context& ctx, const visitor& who, const exam_taker& taker,
     const std::vector<answered_question>& questions, bool was_overtaken)
 {
     using std::chrono::milliseconds;
     const site::page_translator tr(ctx.pages, who);
-    const auto& s = t.attempts.front();
+    const auto& attempt = taker.attempts.front();
     const auto now_ms = std::chrono::floor<milliseconds>(tr.now()).time_since_epoch().count();
     const auto answered = std::ranges::count_if(questions, [](const auto& q) { return !q.given.empty(); });
-    auto data = attempt_timer_json(s);
-    data.update({{"exam_title", t.settings.title}, {"path", student_exam_path(t.settings.exam_id)},
-        {"is_preview", s.is_preview}, {"attempt_path", "/attempts/" + base::to_string(s.attempt_id)},
-        {"now_ms", now_ms}, {"minutes", s.remaining_ms / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
-        {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
-        {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
+    auto data = attempt_timer_json(attempt);
+    data.update({{"exam_title", taker.settings.title}, {"path", student_exam_path(taker.settings.exam_id)},
+        {"is_preview", attempt.is_preview},
+        {"attempt_path", "/attempts/" + base::to_string(attempt.attempt_id)}, {"now_ms", now_ms},
+        {"minutes", attempt.remaining_ms / 60'000}, {"moment", tr.format_event_time(attempt.ends_at)},
+        {"answered", answered}, {"of", attempt.question_count},
+        {"is_complete", answered == attempt.question_count}, {"was_overtaken", was_overtaken},
+        {"longest", max_answer_length}});
     for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)
         data["questions"]
             .emplace_back(question_form_data(questions[ordinal], ordinal, now_ms))
@@ -144,12 +148,12 @@ async::task<http::response> student_exam_page(const context& ctx, http::request&
     std::vector<answered_question> questions;
     std::string shop_path;
     const auto taker = co_await ctx.db.transact([&](db::transaction& tx) {
-        auto t = load_exam_taker(tx, who, id);
-        if (t.start_blocker() == attempt_blocker::attempt_open || may_see_missed_questions(t))
-            questions = list_attempt_questions(tx, t.attempts.front().attempt_id);
-        if (t.start_blocker() == attempt_blocker::no_attempts_left)
+        auto loaded = load_exam_taker(tx, who, id);
+        if (loaded.start_blocker() == attempt_blocker::attempt_open || may_see_missed_questions(loaded))
+            questions = list_attempt_questions(tx, loaded.attempts.front().attempt_id);
+        if (loaded.start_blocker() == attempt_blocker::no_attempts_left)
             shop_path = find_best_product_for_item(tx, id).shop_path();
-        return t;
+        return loaded;
     });
     if (taker.start_blocker() == attempt_blocker::attempt_open)
         co_return to_response(
@@ -173,29 +177,29 @@ async::task<http::response> handle_start_attempt(
     const auto after = f.text("after");
     f.reject_unread_fields();
     co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto t = lock_exam_taker(tx, who, id);
-        const auto newest = t.attempts.empty() ? "" : base::to_string(t.attempts.front().attempt_id);
-        if (after == newest && t.start_blocker() == attempt_blocker::none)
-            start_attempt(tx, who.user_id, t);
+        const auto taker = lock_exam_taker(tx, who, id);
+        const auto newest = taker.attempts.empty() ? "" : base::to_string(taker.attempts.front().attempt_id);
+        if (after == newest && taker.start_blocker() == attempt_blocker::none)
+            start_attempt(tx, who.user_id, taker);
     });
     co_return http::response::redirect(student_exam_path(id));
 }
 
 answer_input parse_answer_form(const http::request& request)
 {
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     const auto number = [](const std::string& text, const char* field) {
         return site::validate_number(text, field, 0, max_answer_version);
     };
     answer_input out;
-    out.ordinal = number(f.text("ordinal"), "ordinal");
-    out.version = number(f.text("version"), "version");
-    out.given.text = f.text_or("text", "");
-    if (const auto one = f.text_if_sent("selected_options"))
+    out.ordinal = number(form.text("ordinal"), "ordinal");
+    out.version = number(form.text("version"), "version");
+    out.given.text = form.text_or("text", "");
+    if (const auto one = form.text_if_sent("selected_options"))
         out.given.picked.push_back(number(*one, "selected_options"));
-    for (const auto& index : f.checked_boxes("picked_"))
+    for (const auto& index : form.checked_boxes("picked_"))
         out.given.picked.push_back(number(index, "selected_options"));
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     return out;
 }
 

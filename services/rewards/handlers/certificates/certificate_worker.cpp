@@ -17,19 +17,19 @@ namespace {
 constexpr std::chrono::microseconds max_poll_interval = std::chrono::seconds(10); // in case a NOTIFY is lost
 constexpr std::chrono::microseconds min_poll_interval = std::chrono::milliseconds(500);
 
-void enqueue_for_event(db::transaction& tx, const events::lesson_passed& e)
+void enqueue_for_event(db::transaction& tx, const events::lesson_passed& event)
 {
-    enqueue_lesson_pass(tx, e.course_id, e.stepik_user_id, e.backfill);
+    enqueue_lesson_pass(tx, event.course_id, event.stepik_user_id, event.backfill);
 }
 
-void enqueue_for_event(db::transaction& tx, const events::course_structure_synced& e)
+void enqueue_for_event(db::transaction& tx, const events::course_structure_synced& event)
 {
-    enqueue_course_candidates(tx, e.course_id);
+    enqueue_course_candidates(tx, event.course_id);
 }
 
-void enqueue_for_event(db::transaction& tx, const events::entitlement_changed& e)
+void enqueue_for_event(db::transaction& tx, const events::entitlement_changed& event)
 {
-    enqueue_user_for_issuance(tx, e.user_id);
+    enqueue_user_for_issuance(tx, event.user_id);
 }
 
 template <class Event>
@@ -37,9 +37,9 @@ struct eligibility_event_handler
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const Event& e, events::message_context&) const
+    async::task<events::verdict> operator()(const Event& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { enqueue_for_event(tx, e); });
+        co_await db.transact([&](db::transaction& tx) { enqueue_for_event(tx, event); });
         co_return events::verdict::ack();
     }
 };

@@ -49,18 +49,19 @@ struct document_labels
 };
 
 document_labels localize_document_labels(
-    const texts::catalogue& translations, const certificate_document& p, const std::string& site_url)
+    const texts::catalogue& translations, const certificate_document& document, const std::string& site_url)
 {
-    const texts::localizer localizer(translations, {p.language, p.time_zone});
-    document_labels out{localizer.text(say("CERTIFICATE")), {}, localizer.format_day(p.date),
+    const texts::localizer localizer(translations, {document.language, document.time_zone});
+    document_labels out{localizer.text(say("CERTIFICATE")), {}, localizer.format_day(document.date),
         localizer.text(say("Date of completion")), localizer.text(say("Scan to verify")),
-        site_url + "/certificates/" + p.code};
+        site_url + "/certificates/" + document.code};
     const auto add = [&](const std::string& text) { out.done += (out.done.empty() ? "" : " · ") + text; };
-    for (const auto& c : p.courses)
-        add((p.courses.size() > 1 ? c.title + ": " : "") +
+    for (const auto& c : document.courses)
+        add((document.courses.size() > 1 ? c.title + ": " : "") +
             localizer.plural(say("{n} lesson completed"), say("{n} lessons completed"), c.lessons));
-    if (p.exam)
-        add(localizer.text(say("Exam score: {percent}%"), {{"percent", std::to_string(p.exam->percent)}}));
+    if (document.exam)
+        add(localizer.text(
+            say("Exam score: {percent}%"), {{"percent", std::to_string(document.exam->percent)}}));
     return out;
 }
 
@@ -91,13 +92,14 @@ std::vector<pdf::ellipse> watermark_ellipses()
 void draw_band_with_seal(pdf::page& page, const pdf::box& area, pdf::point centre)
 {
     using namespace paper_layout;
-    const auto [x, y] = centre;
+    const auto [centre_x, centre_y] = centre;
     page.fill_box(area, navy);
     page.draw_ellipses(seal_ellipses(centre), area, gold, 0.6);
-    page.draw_line({{x - 13, y}, {x - 3, y + 10}, {x + 14, y - 10}}, gold, 3.5);
+    page.draw_line({{centre_x - 13, centre_y}, {centre_x - 3, centre_y + 10}, {centre_x + 14, centre_y - 10}},
+        gold, 3.5);
 }
 
-void draw_side_panel(pdf::page& page, const certificate_document& p, const document_labels& w)
+void draw_side_panel(pdf::page& page, const certificate_document& document, const document_labels& labels)
 {
     using namespace paper_layout;
     page.draw_ellipses(watermark_ellipses(), frame, pale_gold, 0.7);
@@ -106,25 +108,25 @@ void draw_side_panel(pdf::page& page, const certificate_document& p, const docum
     page.draw_line(
         {{band.width, 24.5}, {right, 24.5}, {right, bottom - 0.5}, {band.width, bottom - 0.5}}, gold, 1);
     draw_band_with_seal(page, band, seal);
-    const auto code = images::make_qr_code(w.url);
+    const auto code = images::make_qr_code(labels.url);
     page.draw_bit_matrix({68, 390, 112, 112}, code.is_black, code.side);
-    page.draw_text({34, 512, 180, 12}, w.qr_label, {"DejaVu Serif 9px", white, 1, true});
-    page.draw_text({34, 526, 180, 12}, p.code, {"DejaVu Serif 9px", gold, 1, true});
+    page.draw_text({34, 512, 180, 12}, labels.qr_label, {"DejaVu Serif 9px", white, 1, true});
+    page.draw_text({34, 526, 180, 12}, document.code, {"DejaVu Serif 9px", gold, 1, true});
 }
 
 // The heights add up to less than the space above the signature, so no text can reach another.
-void draw_main_text(pdf::page& page, const certificate_document& p, const document_labels& w)
+void draw_main_text(pdf::page& page, const certificate_document& document, const document_labels& labels)
 {
     using namespace paper_layout;
-    page.draw_text({left, 66, 340, 38}, p.school, {"DejaVu Serif 15px", navy});
-    page.draw_text({left, 126, width, 30}, w.heading, {"DejaVu Serif 22px", dark_gold, 1, false, 7});
+    page.draw_text({left, 66, 340, 38}, document.school, {"DejaVu Serif 15px", navy});
+    page.draw_text({left, 126, width, 30}, labels.heading, {"DejaVu Serif 22px", dark_gold, 1, false, 7});
     double y = 182;
-    y += page.draw_text({left, y, width, 66}, p.name, {"DejaVu Serif 42px", navy}) + 12;
+    y += page.draw_text({left, y, width, 66}, document.name, {"DejaVu Serif 42px", navy}) + 12;
     page.fill_box({left, y, 64, 2}, gold);
     y += 18;
-    y += page.draw_text({left, y, width, 36}, p.text, {"DejaVu Serif 14px", slate}) + 8;
-    y += page.draw_text({left, y, width, 60}, p.title, {"DejaVu Serif 25px", navy}) + 12;
-    page.draw_text({left, y, width, 44}, w.done, {"DejaVu Serif 11px", slate});
+    y += page.draw_text({left, y, width, 36}, document.text, {"DejaVu Serif 14px", slate}) + 8;
+    y += page.draw_text({left, y, width, 60}, document.title, {"DejaVu Serif 25px", navy}) + 12;
+    page.draw_text({left, y, width, 44}, labels.done, {"DejaVu Serif 11px", slate});
 }
 
 struct printable_signature
@@ -149,31 +151,31 @@ const printable_signature& cached_signature_image(std::string_view png)
 }
 
 // The image sits on the signature line and keeps its aspect ratio.
-void draw_signature(pdf::page& page, const printable_signature& s)
+void draw_signature(pdf::page& page, const printable_signature& signature)
 {
     constexpr auto bounds = paper_layout::signature;
-    if (s.jpeg.empty())
+    if (signature.jpeg.empty())
         return;
-    const auto scale = std::min(bounds.width / s.width, bounds.height / s.height);
-    const pdf::box area{
-        bounds.x, bounds.y + bounds.height - s.height * scale, s.width * scale, s.height * scale};
-    page.draw_jpeg(area, s.jpeg);
+    const auto scale = std::min(bounds.width / signature.width, bounds.height / signature.height);
+    const pdf::box area{bounds.x, bounds.y + bounds.height - signature.height * scale,
+        signature.width * scale, signature.height * scale};
+    page.draw_jpeg(area, signature.jpeg);
 }
 
-void draw_footer(pdf::page& page, const certificate_document& p, const document_labels& w)
+void draw_footer(pdf::page& page, const certificate_document& document, const document_labels& labels)
 {
     using namespace paper_layout;
     constexpr pdf::text_style plain{"DejaVu Serif 11px", navy};
     constexpr pdf::text_style small{"DejaVu Serif 9px", slate};
     page.fill_box({left, 501, 180, 0.7}, gold);
-    page.draw_text({left, 509, 180, 14}, w.date, plain);
-    page.draw_text({left, 525, 180, 12}, w.date_label, small);
-    if (!p.signer.empty() || p.signature) {
+    page.draw_text({left, 509, 180, 14}, labels.date, plain);
+    page.draw_text({left, 525, 180, 12}, labels.date_label, small);
+    if (!document.signer.empty() || document.signature) {
         page.fill_box({signature.x, 501, 270, 0.7}, gold);
-        page.draw_text({signature.x, 509, 270, 14}, p.signer, plain);
-        page.draw_text({signature.x, 525, 270, 22}, p.signer_role, small);
+        page.draw_text({signature.x, 509, 270, 14}, document.signer, plain);
+        page.draw_text({signature.x, 525, 270, 22}, document.signer_role, small);
     }
-    page.draw_text({left, 552, width, 10}, w.url, {"DejaVu Serif 7.5px", slate});
+    page.draw_text({left, 552, width, 10}, labels.url, {"DejaVu Serif 7.5px", slate});
 }
 
 nlohmann::json ellipses_json(const std::vector<pdf::ellipse>& all)
@@ -201,56 +203,62 @@ std::int64_t font_size_step_for_length(const std::string& text, std::initializer
 } // namespace
 
 nlohmann::json document_view_data(
-    const texts::catalogue& translations, const certificate_document& p, const std::string& site_url)
+    const texts::catalogue& translations, const certificate_document& document, const std::string& site_url)
 {
-    const auto w = localize_document_labels(translations, p, site_url);
-    const auto code = images::make_qr_code(w.url);
+    const auto labels = localize_document_labels(translations, document, site_url);
+    const auto code = images::make_qr_code(labels.url);
     // The names differ from those of the frame (`school`, `name`, `title`, `lang`).
-    return {{"document_language", p.language}, {"document_school", p.school}, {"heading", w.heading},
-        {"holder", p.name}, {"holder_step", font_size_step_for_length(p.name, {18, 25, 50, 110})},
-        {"document_text", p.text}, {"text_step", font_size_step_for_length(p.text, {110})},
-        {"document_title", p.title}, {"title_step", font_size_step_for_length(p.title, {58, 130})},
-        {"done", w.done}, {"done_step", font_size_step_for_length(w.done, {220})}, {"date", w.date},
-        {"date_label", w.date_label}, {"signer", p.signer}, {"signer_role", p.signer_role},
-        {"signature", p.signature.value_or("")}, {"is_signed", !p.signer.empty() || p.signature},
-        {"code", p.code}, {"address", w.url}, {"qr_label", w.qr_label}, {"qr_side", code.side},
+    return {{"document_language", document.language}, {"document_school", document.school},
+        {"heading", labels.heading}, {"holder", document.name},
+        {"holder_step", font_size_step_for_length(document.name, {18, 25, 50, 110})},
+        {"document_text", document.text}, {"text_step", font_size_step_for_length(document.text, {110})},
+        {"document_title", document.title},
+        {"title_step", font_size_step_for_length(document.title, {58, 130})}, {"done", labels.done},
+        {"done_step", font_size_step_for_length(labels.done, {220})}, {"date", labels.date},
+        {"date_label", labels.date_label}, {"signer", document.signer}, {"signer_role", document.signer_role},
+        {"signature", document.signature.value_or("")},
+        {"is_signed", !document.signer.empty() || document.signature}, {"code", document.code},
+        {"address", labels.url}, {"qr_label", labels.qr_label}, {"qr_side", code.side},
         {"qr_path", images::svg_path_of(code)}, {"seal", ellipses_json(seal_ellipses(paper_layout::seal))},
         {"watermark", ellipses_json(watermark_ellipses())}};
 }
 
-std::string render_certificate_pdf(const texts::catalogue& translations, const certificate_document& p,
+std::string render_certificate_pdf(const texts::catalogue& translations, const certificate_document& document,
     const std::string& site_url, std::string_view signature_png)
 {
-    auto w = localize_document_labels(translations, p, site_url);
-    if (p.code.empty()) { // a file can be passed on, so the author's preview must not pass for a certificate
-        w.heading = translations.text(p.language, say("SAMPLE"), {});
-        w.qr_label = translations.text(p.language, say("Sample only, not valid"), {});
+    auto labels = localize_document_labels(translations, document, site_url);
+    if (document.code.empty())
+    { // a file can be passed on, so the author's preview must not pass for a certificate
+        labels.heading = translations.text(document.language, say("SAMPLE"), {});
+        labels.qr_label = translations.text(document.language, say("Sample only, not valid"), {});
     }
-    pdf::page page(pdf::a4_long, pdf::a4_short, p.name + " · " + p.title, p.language, p.date);
-    draw_side_panel(page, p, w);
-    draw_main_text(page, p, w);
+    pdf::page page(pdf::a4_long, pdf::a4_short, document.name + " · " + document.title, document.language,
+        document.date);
+    draw_side_panel(page, document, labels);
+    draw_main_text(page, document, labels);
     if (!signature_png.empty())
         draw_signature(page, cached_signature_image(signature_png));
-    draw_footer(page, p, w);
+    draw_footer(page, document, labels);
     return page.finish();
 }
 
-std::string render_certificate_preview(const texts::catalogue& translations, const certificate_document& p)
+std::string render_certificate_preview(
+    const texts::catalogue& translations, const certificate_document& document)
 {
     using namespace paper_layout;
     constexpr images::limits size{1200, 630, 250 * 1024};
-    const auto w = localize_document_labels(translations, p, "");
-    pdf::page page(size.width, size.height, p.language);
+    const auto labels = localize_document_labels(translations, document, "");
+    pdf::page page(size.width, size.height, document.language);
     page.fill_box({0, 0, size.width, size.height}, white);
     page.draw_line({{240, 24}, {1176, 24}, {1176, 606}, {240, 606}}, gold, 2);
     draw_band_with_seal(page, {0, 0, 240, size.height}, {120, 315});
-    page.draw_text({300, 62, 820, 44}, p.school, {"DejaVu Serif 30px", navy});
-    page.draw_text({300, 132, 820, 44}, w.heading, {"DejaVu Serif 34px", dark_gold, 1, false, 10});
+    page.draw_text({300, 62, 820, 44}, document.school, {"DejaVu Serif 30px", navy});
+    page.draw_text({300, 132, 820, 44}, labels.heading, {"DejaVu Serif 34px", dark_gold, 1, false, 10});
     double y = 204;
-    y += page.draw_text({300, y, 820, 104}, p.name, {"DejaVu Serif 72px", navy}) + 24;
-    y += page.draw_text({300, y, 820, 66}, p.text, {"DejaVu Serif 28px", slate}) + 14;
-    page.draw_text({300, y, 820, 112}, p.title, {"DejaVu Serif 46px", navy});
-    page.draw_text({300, 544, 820, 34}, w.date, {"DejaVu Serif 26px", slate});
+    y += page.draw_text({300, y, 820, 104}, document.name, {"DejaVu Serif 72px", navy}) + 24;
+    y += page.draw_text({300, y, 820, 66}, document.text, {"DejaVu Serif 28px", slate}) + 14;
+    page.draw_text({300, y, 820, 112}, document.title, {"DejaVu Serif 46px", navy});
+    page.draw_text({300, 544, 820, 34}, labels.date, {"DejaVu Serif 26px", slate});
     const auto pixels = page.finish();
     return images::encode_jpeg({size.width, size.height, {pixels.begin(), pixels.end()}}, size);
 }

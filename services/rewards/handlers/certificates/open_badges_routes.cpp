@@ -108,12 +108,12 @@ async::task<http::response> verify_jws_route(const context& ctx, http::request& 
     co_return http::response::json(200, out);
 }
 
-nlohmann::json public_key_json(const context& ctx, const public_key& k)
+nlohmann::json public_key_json(const context& ctx, const public_key& key)
 {
-    return {{"number", k.number},
-        {"url", ctx.site_url + std::string(key_path_prefix) + std::to_string(k.number)},
-        {"pem", k.public_pem}, {"created_at", site::json_of(k.created_at)},
-        {"compromised_at", site::json_of(k.compromised_at)}};
+    return {{"number", key.number},
+        {"url", ctx.site_url + std::string(key_path_prefix) + std::to_string(key.number)},
+        {"pem", key.public_pem}, {"created_at", site::json_of(key.created_at)},
+        {"compromised_at", site::json_of(key.compromised_at)}};
 }
 
 async::task<http::response> list_keys_route(const context& ctx, http::request&, const visitor&)

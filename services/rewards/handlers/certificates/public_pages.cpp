@@ -54,20 +54,22 @@ async::task<http::response> erased_certificate_response(
 
 // The data of certificate_details.part.html: all that the document says, in the reader's language.
 nlohmann::json certificate_details_data(
-    const context& ctx, const certificate_document& p, const site::page_translator& tr)
+    const context& ctx, const certificate_document& document, const site::page_translator& tr)
 {
     const texts::localizer at_holder(
-        ctx.pages.translations(), {tr.language(), p.time_zone}); // the day that the document has
-    nlohmann::json out{{"holder", p.name}, {"document_language", p.language}, {"document_text", p.text},
-        {"document_title", p.title}, {"document_school", p.school}, {"date", at_holder.format_day(p.date)},
-        {"number", p.code},
-        {"signer", p.signer + (p.signer.empty() || p.signer_role.empty() ? "" : ", ") + p.signer_role}};
-    for (const auto& c : p.courses)
+        ctx.pages.translations(), {tr.language(), document.time_zone}); // the day that the document has
+    nlohmann::json out{{"holder", document.name}, {"document_language", document.language},
+        {"document_text", document.text}, {"document_title", document.title},
+        {"document_school", document.school}, {"date", at_holder.format_day(document.date)},
+        {"number", document.code},
+        {"signer", document.signer + (document.signer.empty() || document.signer_role.empty() ? "" : ", ") +
+                       document.signer_role}};
+    for (const auto& c : document.courses)
         out["finished"].push_back({{"course", c.title},
             {"lessons", tr.plural(say("{n} lesson completed"), say("{n} lessons completed"), c.lessons)}});
-    if (p.exam)
-        out["exam"] = {
-            {"exam_title", p.exam->title}, {"percent", p.exam->percent}, {"needed", p.exam->pass_percent}};
+    if (document.exam)
+        out["exam"] = {{"exam_title", document.exam->title}, {"percent", document.exam->percent},
+            {"needed", document.exam->pass_percent}};
     return out;
 }
 
@@ -90,23 +92,24 @@ async::task<http::response> download_certificate_pdf(
     const context& ctx, http::request& request, const visitor& who)
 {
     std::string png;
-    const auto c = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto certificate = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto found = find_readable_certificate(tx, request, who);
         if (found && found->newest->signature)
             png = load_signature_png(tx, *found->newest->signature);
         return found;
     });
-    if (!c)
+    if (!certificate)
         co_return co_await erased_certificate_response(ctx, request, who);
-    if (c->revoked_at)
+    if (certificate->revoked_at)
         co_return certificate_gone_response(
             ctx, who, say("The school has revoked this certificate, so the PDF is no longer available."));
-    const auto render = [&ctx, p = *c->newest, png] {
-        return render_certificate_pdf(ctx.pages.translations(), p, ctx.site_url, png);
+    const auto render = [&ctx, document = *certificate->newest, png] {
+        return render_certificate_pdf(ctx.pages.translations(), document, ctx.site_url, png);
     };
     auto file = co_await ctx.pdf_threads->run(render);
     auto out = http::response::text(200, std::move(file), "application/pdf");
-    out.headers.set("Content-Disposition", "attachment; filename=\"certificate-" + c->code + ".pdf\"");
+    out.headers.set(
+        "Content-Disposition", "attachment; filename=\"certificate-" + certificate->code + ".pdf\"");
     out.headers.set("X-Robots-Tag", "noindex");
     co_return out;
 }
@@ -115,12 +118,12 @@ async::task<http::response> download_certificate_pdf(
 async::task<http::response> serve_certificate_preview(
     const context& ctx, http::request& request, const visitor& who)
 {
-    const auto c = co_await ctx.db.snapshot(
+    const auto certificate = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return find_readable_certificate(tx, request, who); });
-    if (!c || c->revoked_at)
+    if (!certificate || certificate->revoked_at)
         throw site::not_found("Image not found.", "code");
-    const auto render = [&ctx, p = *c->newest] {
-        return render_certificate_preview(ctx.pages.translations(), p);
+    const auto render = [&ctx, document = *certificate->newest] {
+        return render_certificate_preview(ctx.pages.translations(), document);
     };
     auto file = co_await ctx.pdf_threads->run(render);
     auto out = http::response::text(200, std::move(file), "image/jpeg");
@@ -168,14 +171,14 @@ async::task<http::response> handle_verify_certificate(
         data["error"] = tr.text(say("Select the certificate file or paste its contents."));
         co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by), 422);
     }
-    const auto v = co_await ctx.db.snapshot([&](db::transaction& tx) { return verify_jws(tx, jws); });
-    data["verdict"][std::string(base::name_of(v.verdict))] = true;
-    if (v.signed_document)
-        data["facts"] = certificate_details_data(ctx, *v.signed_document, tr);
-    if (v.found && v.found->revoked_at)
-        data["withdrawn_on"] = tr.format_day(*v.found->revoked_at);
-    if (v.found && v.found->shared_at)
-        data["page"] = certificate_path(v.found->code);
+    const auto checked = co_await ctx.db.snapshot([&](db::transaction& tx) { return verify_jws(tx, jws); });
+    data["verdict"][std::string(base::name_of(checked.verdict))] = true;
+    if (checked.signed_document)
+        data["facts"] = certificate_details_data(ctx, *checked.signed_document, tr);
+    if (checked.found && checked.found->revoked_at)
+        data["withdrawn_on"] = tr.format_day(*checked.found->revoked_at);
+    if (checked.found && checked.found->shared_at)
+        data["page"] = certificate_path(checked.found->code);
     co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by));
 }
 
@@ -196,32 +199,34 @@ async::task<http::response> render_certificate_page(
     });
     if (!checked.found)
         co_return co_await erased_certificate_response(ctx, request, who);
-    const auto& c = *checked.found;
-    const auto& p = *c.newest;
+    const auto& certificate = *checked.found;
+    const auto& document = *certificate.newest;
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"holder", p.name}, {"document_title", p.title},
-        {"facts", certificate_details_data(ctx, p, tr)},
-        {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""},
-        {"is_shared", c.shared_at.has_value()}, {"version", c.version}, {"replaces", c.version > 1},
-        {"credential", credential_path(c.code)}, {"pdf", certificate_pdf_path(c.code)},
-        {"study", checked.course_links}};
+    nlohmann::json data{{"holder", document.name}, {"document_title", document.title},
+        {"facts", certificate_details_data(ctx, document, tr)},
+        {"withdrawn_on", certificate.revoked_at ? tr.format_day(*certificate.revoked_at) : ""},
+        {"is_shared", certificate.shared_at.has_value()}, {"version", certificate.version},
+        {"replaces", certificate.version > 1}, {"credential", credential_path(certificate.code)},
+        {"pdf", certificate_pdf_path(certificate.code)}, {"study", checked.course_links}};
     data["verdict"][std::string(base::name_of(checked.verdict))] = true;
     if (checked.verdict == authenticity::genuine)
-        data["paper"] = document_view_data(ctx.pages.translations(), p, ctx.site_url);
-    if (c.user_id == who.user_id) {
-        auto& own = data["own"] = holder_actions_data(ctx, c, who);
-        own.update({{"typed", error.error.empty() ? p.name : error.value}, {"error", error.error}});
+        data["paper"] = document_view_data(ctx.pages.translations(), document, ctx.site_url);
+    if (certificate.user_id == who.user_id) {
+        auto& own = data["own"] = holder_actions_data(ctx, certificate, who);
+        own.update({{"typed", error.error.empty() ? document.name : error.value}, {"error", error.error}});
         for (const auto* share_method : {"link", "pdf", "linkedin"})
             own["then"][share_method] =
-                c.shared_at && !c.revoked_at && request.query.get("then") == share_method;
+                certificate.shared_at && !certificate.revoked_at && request.query.get("then") == share_method;
     }
     auto part = ctx.pages.render_content("certificate", data, tr.seen_by);
     part.is_unlisted = true;
-    part.summary = c.revoked_at ? tr.text(say("This certificate has been revoked"))
-                                : p.name + " " + p.text + " " + p.title + " · " + p.school;
+    part.summary = certificate.revoked_at
+                       ? tr.text(say("This certificate has been revoked"))
+                       : document.name + " " + document.text + " " + document.title + " · " + document.school;
     // Social networks keep an image by its URL, so a corrected name needs a new one.
     if (checked.verdict == authenticity::genuine)
-        part.image = ctx.site_url + certificate_path(c.code) + "/preview.jpg?v=" + std::to_string(c.version);
+        part.image = ctx.site_url + certificate_path(certificate.code) +
+                     "/preview.jpg?v=" + std::to_string(certificate.version);
     co_return site::to_response(part, error.error.empty() ? 200 : 422);
 }
 

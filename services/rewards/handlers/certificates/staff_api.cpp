@@ -15,12 +15,14 @@
 namespace coursegate::rewards {
 namespace {
 
-nlohmann::json template_with_forecast_json(const certificate_template& d, const issuance_forecast& f)
+nlohmann::json template_with_forecast_json(
+    const certificate_template& definition, const issuance_forecast& forecast)
 {
-    auto out = template_json(d);
-    out["forecast"] = {{"eligible_now", f.at_once}, {"without_account", f.without_account},
-        {"without_exam", f.without_exam}, {"without_purchase", f.without_purchase},
-        {"without_name", f.without_name}, {"already_issued", f.already}, {"unfinishable", f.unfinishable}};
+    auto out = template_json(definition);
+    out["forecast"] = {{"eligible_now", forecast.at_once}, {"without_account", forecast.without_account},
+        {"without_exam", forecast.without_exam}, {"without_purchase", forecast.without_purchase},
+        {"without_name", forecast.without_name}, {"already_issued", forecast.already},
+        {"unfinishable", forecast.unfinishable}};
     return out;
 }
 

@@ -114,15 +114,15 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
     holder_counts sum;
     for (const auto& one : found.templates) {
         const auto at = std::ranges::find(found.counts, one.template_id, &holder_counts::template_id);
-        const auto n = at == found.counts.end() ? holder_counts() : *at;
+        const auto counts = at == found.counts.end() ? holder_counts() : *at;
         const bool may_change =
             std::ranges::all_of(one.courses, [&](auto id) { return of_course.can_edit(id); });
         out["templates"].push_back({{"template_title", one.title}, {"is_enabled", one.is_enabled},
             {"exam_id", one.exam_id ? base::to_string(*one.exam_id) : ""},
             {"path", may_change ? template_editor_path(one.template_id) : ""},
-            {"issued", tr.number(n.issued)}, {"template_id", base::to_string(one.template_id)}});
-        sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
-            sum.recent + n.recent};
+            {"issued", tr.number(counts.issued)}, {"template_id", base::to_string(one.template_id)}});
+        sum = {{}, sum.issued + counts.issued, sum.earned + counts.earned, sum.withdrawn + counts.withdrawn,
+            sum.recent + counts.recent};
     }
     const bool is_narrowed = search.only.template_id.has_value();
     const auto chip = [&](const std::string& show, std::string_view name, std::int64_t count) {
@@ -187,15 +187,15 @@ async::task<site::csv_chunk> next_holders_csv_chunk(
         [&](db::transaction& tx) { return list_holders(tx, rights, *only, csv_chunk_rows); });
     const auto time = [](const std::optional<base::time_point>& t) { return t ? base::to_iso8601(*t) : ""; };
     site::csv_chunk out{"", rows.size() < csv_chunk_rows};
-    for (const auto& r : rows) {
+    for (const auto& holder : rows) {
         std::string missing;
-        for (const auto& one : r.missing)
+        for (const auto& one : holder.missing)
             missing += (missing.empty() ? "" : " ") + one;
-        out.rows += csv.format_row(
-            {r.name, site::display_email(r.email), r.title, std::string(base::api_name_of(r.state)), missing,
-                time(r.earned_at), time(r.issued_at), time(r.revoked_at), r.revocation_reason.value_or(""),
-                r.version == 0 ? "" : ctx.site_url + certificate_path(r.code)});
-        only->cursor = cursor_after(r);
+        out.rows += csv.format_row({holder.name, site::display_email(holder.email), holder.title,
+            std::string(base::api_name_of(holder.state)), missing, time(holder.earned_at),
+            time(holder.issued_at), time(holder.revoked_at), holder.revocation_reason.value_or(""),
+            holder.version == 0 ? "" : ctx.site_url + certificate_path(holder.code)});
+        only->cursor = cursor_after(holder);
     }
     co_return out;
 }

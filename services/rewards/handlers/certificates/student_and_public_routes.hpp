@@ -22,10 +22,10 @@ certificate load_own_certificate(db::transaction& tx, const http::request& reque
 std::string certificate_pdf_path(const std::string& code);
 
 // LinkedIn's form for a new certificate, filled in.
-std::string linkedin_add_certificate_url(const certificate_document& p, const std::string& site_url);
+std::string linkedin_add_certificate_url(const certificate_document& document, const std::string& site_url);
 
-// The data of certificate_actions.part.html: the holder's buttons. `c` is issued or revoked.
-nlohmann::json holder_actions_data(const context& ctx, const certificate& c, const visitor& who);
+// The data of certificate_actions.part.html: the holder's buttons. `certificate` is issued or revoked.
+nlohmann::json holder_actions_data(const context& ctx, const certificate& certificate, const visitor& who);
 
 // A name that was rejected, for the form that comes back.
 struct rejected_name

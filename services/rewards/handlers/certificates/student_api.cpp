@@ -12,30 +12,34 @@
 namespace coursegate::rewards {
 namespace {
 
-nlohmann::json own_certificate_json(const context& ctx, const certificate& c)
+nlohmann::json own_certificate_json(const context& ctx, const certificate& certificate)
 {
-    nlohmann::json out{{"code", c.code}, {"template_id", site::json_of(c.template_id)},
-        {"state", site::json_of(c.state)}, {"version", c.version}, {"is_shared", c.shared_at.has_value()},
-        {"can_correct_name", !c.is_name_corrected && !c.revoked_at},
-        {"revoked_at", site::json_of(c.revoked_at)},
-        {"revocation_reason", site::json_of(c.revocation_reason)}, {"issued", nullptr}};
-    if (c.newest)
-        out["issued"] = {{"name", c.newest->name}, {"title", c.newest->title},
-            {"date", site::json_of(c.newest->date)}, {"url", ctx.site_url + certificate_path(c.code)},
-            {"pdf_url", ctx.site_url + certificate_pdf_path(c.code)},
-            {"linkedin_url", linkedin_add_certificate_url(*c.newest, ctx.site_url)}, {"jws", c.jws}};
+    nlohmann::json out{{"code", certificate.code}, {"template_id", site::json_of(certificate.template_id)},
+        {"state", site::json_of(certificate.state)}, {"version", certificate.version},
+        {"is_shared", certificate.shared_at.has_value()},
+        {"can_correct_name", !certificate.is_name_corrected && !certificate.revoked_at},
+        {"revoked_at", site::json_of(certificate.revoked_at)},
+        {"revocation_reason", site::json_of(certificate.revocation_reason)}, {"issued", nullptr}};
+    if (certificate.newest)
+        out["issued"] = {{"name", certificate.newest->name}, {"title", certificate.newest->title},
+            {"date", site::json_of(certificate.newest->date)},
+            {"url", ctx.site_url + certificate_path(certificate.code)},
+            {"pdf_url", ctx.site_url + certificate_pdf_path(certificate.code)},
+            {"linkedin_url", linkedin_add_certificate_url(*certificate.newest, ctx.site_url)},
+            {"jws", certificate.jws}};
     return out;
 }
 
-nlohmann::json pending_certificate_json(const pending_certificate& p)
+nlohmann::json pending_certificate_json(const pending_certificate& pending)
 {
     auto courses = nlohmann::json::array();
-    for (const auto& c : p.courses)
+    for (const auto& c : pending.courses)
         courses.push_back(
             {{"course_id", c.course_id}, {"title", c.title}, {"passed", c.passed}, {"passable", c.passable}});
-    return {{"template_id", site::json_of(p.for_template.template_id)}, {"title", p.for_template.title},
-        {"code", site::json_of(p.code)}, {"exam_id", site::json_of(p.for_template.exam_id)},
-        {"missing", requirement_names(p.missing)}, {"courses", courses}};
+    return {{"template_id", site::json_of(pending.for_template.template_id)},
+        {"title", pending.for_template.title}, {"code", site::json_of(pending.code)},
+        {"exam_id", site::json_of(pending.for_template.exam_id)},
+        {"missing", requirement_names(pending.missing)}, {"courses", courses}};
 }
 
 async::task<http::response> list_own_certificates_route(
@@ -61,13 +65,13 @@ async::task<http::response> update_own_certificate_route(
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        auto c = load_own_certificate(tx, request, who);
+        auto certificate = load_own_certificate(tx, request, who);
         if (name)
-            c = set_holder_name(
-                tx, make_signing_context(ctx), by, name_editor::holder, c.certificate_id, *name);
+            certificate = set_holder_name(
+                tx, make_signing_context(ctx), by, name_editor::holder, certificate.certificate_id, *name);
         if (is_shared)
-            c = set_certificate_public(tx, by, c.certificate_id, *is_shared);
-        return site::json_response(200, own_certificate_json(ctx, c));
+            certificate = set_certificate_public(tx, by, certificate.certificate_id, *is_shared);
+        return site::json_response(200, own_certificate_json(ctx, certificate));
     });
 }
 

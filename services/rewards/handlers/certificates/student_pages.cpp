@@ -22,9 +22,9 @@ namespace {
 using texts::say;
 
 // One line for each thing that the template requires. The first line that is not done has the button.
-nlohmann::json requirement_checklist(const pending_certificate& p, const site::page_translator& tr)
+nlohmann::json requirement_checklist(const pending_certificate& pending, const site::page_translator& tr)
 {
-    const auto lacks = [&](requirement r) { return std::ranges::count(p.missing, r) > 0; };
+    const auto lacks = [&](requirement r) { return std::ranges::count(pending.missing, r) > 0; };
     auto out = nlohmann::json::array();
     bool has_next = false;
     const auto add = [&](const std::string& what, const std::string& facts, bool is_done,
@@ -33,20 +33,20 @@ nlohmann::json requirement_checklist(const pending_certificate& p, const site::p
             {"button", is_done || has_next ? std::string() : tr.text(button)}});
         has_next = has_next || !is_done;
     };
-    for (const auto& c : p.courses)
-        add(tr.text(say("Pass all lessons in “{course}” on Stepik"), {{"course", c.title}}),
+    for (const auto& course : pending.courses)
+        add(tr.text(say("Pass all lessons in “{course}” on Stepik"), {{"course", course.title}}),
             tr.text(say("Passed: {passed} of {total}"),
-                {{"passed", tr.number(c.passed)}, {"total", tr.number(c.passable)}}),
-            !lacks(requirement::lessons) || (c.passable > 0 && c.passed == c.passable),
-            "/dashboard?course=" + std::to_string(c.course_id), say("Go to lessons"));
-    if (p.for_template.exam_id)
+                {{"passed", tr.number(course.passed)}, {"total", tr.number(course.passable)}}),
+            !lacks(requirement::lessons) || (course.passable > 0 && course.passed == course.passable),
+            "/dashboard?course=" + std::to_string(course.course_id), say("Go to lessons"));
+    if (pending.for_template.exam_id)
         add(tr.text(say("Pass the exam")), "", !lacks(requirement::exam),
-            "/exams/" + base::to_string(*p.for_template.exam_id), say("Go to exam"));
-    if (p.for_template.is_sold) {
-        const bool is_unavailable = lacks(requirement::purchase) && p.shop_path.empty();
+            "/exams/" + base::to_string(*pending.for_template.exam_id), say("Go to exam"));
+    if (pending.for_template.is_sold) {
+        const bool is_unavailable = lacks(requirement::purchase) && pending.shop_path.empty();
         add(tr.text(say("Pay for the certificate")),
             is_unavailable ? tr.text(say("The certificate is not on sale right now.")) : "",
-            !lacks(requirement::purchase), is_unavailable ? "/help" : p.shop_path,
+            !lacks(requirement::purchase), is_unavailable ? "/help" : pending.shop_path,
             is_unavailable ? say("Get help") : say("Buy certificate"));
     }
     return out;
@@ -64,7 +64,7 @@ async::task<http::response> render_own_certificates(
                 shop_paths[c.code] = find_best_product_for_item(tx, c.template_id).shop_path();
         // Changing the name in the profile publishes no event.
         if (std::ranges::any_of(
-                out.prospects, [](const pending_certificate& p) { return p.missing.empty(); }))
+                out.prospects, [](const pending_certificate& pending) { return pending.missing.empty(); }))
             enqueue_user_for_issuance(tx, who.user_id);
         return out;
     });
@@ -73,25 +73,26 @@ async::task<http::response> render_own_certificates(
         {"is_empty", found.held.empty() && found.prospects.empty() && found.revoked_titles.empty()}};
     for (const auto& title : found.revoked_titles)
         data["revoked"].push_back({{"document_title", title}});
-    for (const auto& c : found.held) {
-        auto one = holder_actions_data(ctx, c, who);
-        one["document_title"] = c.newest->title;
-        if (!c.revoked_at)
-            one["paper"] = document_view_data(ctx.pages.translations(), *c.newest, ctx.site_url);
-        one["shop_path"] = shop_paths[c.code];
-        one["order_id"] = c.order_id ? base::to_string(*c.order_id) : "";
+    for (const auto& certificate : found.held) {
+        auto one = holder_actions_data(ctx, certificate, who);
+        one["document_title"] = certificate.newest->title;
+        if (!certificate.revoked_at)
+            one["paper"] = document_view_data(ctx.pages.translations(), *certificate.newest, ctx.site_url);
+        one["shop_path"] = shop_paths[certificate.code];
+        one["order_id"] = certificate.order_id ? base::to_string(*certificate.order_id) : "";
         one["is_second"] = data.contains("held");
         data["held"].push_back(std::move(one));
     }
-    for (const auto& p : found.prospects) {
-        const bool is_refused = !error.error.empty() && p.code == request.path_parameters["code"];
-        const bool asks_name = p.code && (is_refused || p.missing == std::vector{requirement::name});
+    for (const auto& pending : found.prospects) {
+        const bool is_refused = !error.error.empty() && pending.code == request.path_parameters["code"];
+        const bool asks_name =
+            pending.code && (is_refused || pending.missing == std::vector{requirement::name});
         const bool is_second = data.contains("held") || data.contains("unearned");
-        data["unearned"].push_back({{"template_id", base::to_string(p.for_template.template_id)},
-            {"document_title", p.for_template.title}, {"steps", requirement_checklist(p, tr)},
-            {"code", p.code.value_or("")}, {"asks_name", asks_name}, {"typed", is_refused ? error.value : ""},
-            {"error", is_refused ? error.error : ""}, {"is_coming", p.missing.empty()},
-            {"is_second", is_second}});
+        data["unearned"].push_back({{"template_id", base::to_string(pending.for_template.template_id)},
+            {"document_title", pending.for_template.title}, {"steps", requirement_checklist(pending, tr)},
+            {"code", pending.code.value_or("")}, {"asks_name", asks_name},
+            {"typed", is_refused ? error.value : ""}, {"error", is_refused ? error.error : ""},
+            {"is_coming", pending.missing.empty()}, {"is_second", is_second}});
     }
     co_return site::to_response(
         ctx.pages.render_content("certificates", data, tr.seen_by), error.error.empty() ? 200 : 422);
@@ -109,17 +110,17 @@ async::task<http::response> own_certificates_page(
 async::task<http::response> share_own_certificate(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     const auto share_method = site::validate_one_of(
-        f.text_or("share_via", "link"), "share_via", {"link", "pdf", "linkedin", "close"});
-    f.reject_unread_fields();
+        form.text_or("share_via", "link"), "share_via", {"link", "pdf", "linkedin", "close"});
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto c = co_await ctx.db.transact([&](db::transaction& tx) {
+    const auto certificate = co_await ctx.db.transact([&](db::transaction& tx) {
         return set_certificate_public(
             tx, by, load_own_certificate(tx, request, who).certificate_id, share_method != "close");
     });
     co_return http::response::redirect(
-        certificate_path(c.code) + (share_method == "close" ? "" : "?then=" + share_method));
+        certificate_path(certificate.code) + (share_method == "close" ? "" : "?then=" + share_method));
 }
 
 async::task<http::response> handle_set_holder_name(
@@ -129,16 +130,17 @@ async::task<http::response> handle_set_holder_name(
     rejected_name error{f.text("name")};
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    certificate c;
+    certificate certificate;
     error.error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            c = load_own_certificate(tx, request, who);
-            c = set_holder_name(
-                tx, make_signing_context(ctx), by, name_editor::holder, c.certificate_id, error.value);
+            certificate = load_own_certificate(tx, request, who);
+            certificate = set_holder_name(tx, make_signing_context(ctx), by, name_editor::holder,
+                certificate.certificate_id, error.value);
         }));
     if (error.error.empty())
-        co_return http::response::redirect(c.newest ? certificate_path(c.code) : "/certificates");
-    if (c.newest)
+        co_return http::response::redirect(
+            certificate.newest ? certificate_path(certificate.code) : "/certificates");
+    if (certificate.newest)
         co_return co_await render_certificate_page(ctx, request, who, error);
     co_return co_await render_own_certificates(ctx, request, who, error);
 }
@@ -158,31 +160,34 @@ std::string certificate_pdf_path(const std::string& code)
     return certificate_path(code) + "/certificate.pdf";
 }
 
-std::string linkedin_add_certificate_url(const certificate_document& p, const std::string& site_url)
+std::string linkedin_add_certificate_url(const certificate_document& document, const std::string& site_url)
 {
     site::reader holder;
-    holder.time_zone = p.time_zone;
-    const auto date = site::format_iso_date(p.date, holder); // "2026-12-01"
+    holder.time_zone = document.time_zone;
+    const auto date = site::format_iso_date(document.date, holder); // "2026-12-01"
     return "https://www.linkedin.com/profile/add?startTask=CERTIFICATION_NAME&name=" +
-           base::percent_encode(p.title) + "&organizationName=" + base::percent_encode(p.school) +
-           "&issueYear=" + date.substr(0, 4) + "&issueMonth=" + std::to_string(std::stoi(date.substr(5, 2))) +
-           "&certUrl=" + base::percent_encode(site_url + certificate_path(p.code)) + "&certId=" + p.code;
+           base::percent_encode(document.title) +
+           "&organizationName=" + base::percent_encode(document.school) + "&issueYear=" + date.substr(0, 4) +
+           "&issueMonth=" + std::to_string(std::stoi(date.substr(5, 2))) +
+           "&certUrl=" + base::percent_encode(site_url + certificate_path(document.code)) +
+           "&certId=" + document.code;
 }
 
-nlohmann::json holder_actions_data(const context& ctx, const certificate& c, const visitor& who)
+nlohmann::json holder_actions_data(const context& ctx, const certificate& certificate, const visitor& who)
 {
     const site::page_translator tr(ctx.pages, who);
-    const auto& p = c.newest.value();
-    const auto url = ctx.site_url + certificate_path(c.code);
-    const auto news = tr.text(say("My certificate: “{title}”"), {{"title", p.title}});
-    return {{"code", c.code}, {"url", url}, {"is_shared", c.shared_at.has_value()},
-        {"in_app", who.auth.signed_in_by == "mini_app"}, {"pdf", certificate_pdf_path(c.code)},
-        {"linkedin", linkedin_add_certificate_url(p, ctx.site_url)}, {"news", news + " " + url},
+    const auto& document = certificate.newest.value();
+    const auto url = ctx.site_url + certificate_path(certificate.code);
+    const auto news = tr.text(say("My certificate: “{title}”"), {{"title", document.title}});
+    return {{"code", certificate.code}, {"url", url}, {"is_shared", certificate.shared_at.has_value()},
+        {"in_app", who.auth.signed_in_by == "mini_app"}, {"pdf", certificate_pdf_path(certificate.code)},
+        {"linkedin", linkedin_add_certificate_url(document, ctx.site_url)}, {"news", news + " " + url},
         {"share_link", "https://t.me/share/url?url=" + base::percent_encode(url) +
                            "&text=" + base::percent_encode(news)},
-        {"may_correct", !c.is_name_corrected},
-        {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""}, {"is_refunded", c.is_refunded()},
-        {"reason", c.is_refunded() ? "" : c.revocation_reason.value_or("")}};
+        {"may_correct", !certificate.is_name_corrected},
+        {"withdrawn_on", certificate.revoked_at ? tr.format_day(*certificate.revoked_at) : ""},
+        {"is_refunded", certificate.is_refunded()},
+        {"reason", certificate.is_refunded() ? "" : certificate.revocation_reason.value_or("")}};
 }
 
 std::vector<site::inner_route> holder_page_routes(const context& ctx)

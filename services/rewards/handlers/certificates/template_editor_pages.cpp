@@ -45,12 +45,12 @@ struct template_form_values
 BOOST_DESCRIBE_STRUCT(
     template_form_values, (), (title, text, language, signer, signer_role, exam_id, tells, counted, is_sold))
 
-template_form_values read_template_form(site::form& f)
+template_form_values read_template_form(site::form& form)
 {
-    auto out = site::read_fields<template_form_values>(f, {"exam_id", "tells", "counted", "is_sold"});
-    for (const auto& id : f.checked_boxes("courses-"))
+    auto out = site::read_fields<template_form_values>(form, {"exam_id", "tells", "counted", "is_sold"});
+    for (const auto& id : form.checked_boxes("courses-"))
         out.courses.push_back(site::validate_stepik_id(id, "courses"));
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     return out;
 }
 
@@ -178,23 +178,23 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const tem
     const auto& would = view.preview->forecast;
     const bool is_enabled = view.saved && view.saved->is_enabled;
     const bool decides = !is_enabled || may_issue_new_certificates(view.saved, view.preview->proposed);
-    const auto n = would.at_once;
-    nlohmann::json out{{"asks_to_tell", decides && n > 0}, {"lines", nlohmann::json::array()}};
+    const auto issued_count = would.at_once;
+    nlohmann::json out{{"asks_to_tell", decides && issued_count > 0}, {"lines", nlohmann::json::array()}};
     if (!decides)
-        out["gives"] = n == 0 ? ""
-                              : tr.plural(say("{n} certificate is being issued."),
-                                    say("{n} certificates are being issued."), n);
-    else if (n == 0)
+        out["gives"] = issued_count == 0 ? ""
+                                         : tr.plural(say("{n} certificate is being issued."),
+                                               say("{n} certificates are being issued."), issued_count);
+    else if (issued_count == 0)
         out["gives"] = tr.text(
             is_enabled
                 ? say("This change will not issue any certificates now.")
                 : say("No one is eligible yet. Students will receive it automatically on completion."));
     else if (is_enabled)
         out["gives"] = tr.plural(say("Saving this change issues {n} certificate now."),
-            say("Saving this change issues {n} certificates now."), n);
+            say("Saving this change issues {n} certificates now."), issued_count);
     else
         out["gives"] = tr.plural(say("Enabling it issues {n} certificate now."),
-            say("Enabling it issues {n} certificates now."), n);
+            say("Enabling it issues {n} certificates now."), issued_count);
     const auto add = [&](int count, std::string_view what) {
         if (count > 0)
             out["lines"].push_back({{"line", tr.text(what, {{"count", tr.number(count)}})}});
@@ -206,8 +206,9 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const tem
     add(would.without_name, say("Completed, but no name provided: {count}"));
     for (const auto id : would.unfinishable)
         out["unfinishable"].push_back({{"course_title", site::find_course_title(view.courses, id)}});
-    out["has_empty_exam"] = std::ranges::any_of(view.exams,
-        [&](const exam& e) { return e.exam_id == view.preview->proposed.exam_id && e.attempt_size() == 0; });
+    out["has_empty_exam"] = std::ranges::any_of(view.exams, [&](const exam& exam) {
+        return exam.exam_id == view.preview->proposed.exam_id && exam.attempt_size() == 0;
+    });
     return out;
 }
 
@@ -219,10 +220,10 @@ nlohmann::json template_form_options(const template_view& view, const base::uuid
     for (const auto& c : view.courses)
         out["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
             {"chosen", std::ranges::find(entered.courses, c.course_id) != entered.courses.end()}});
-    for (const auto& e : view.exams)
-        out["exams"].push_back({{"id", base::to_string(e.exam_id)}, {"exam_title", e.title},
-            {"course_title", site::find_course_title(view.courses, e.course_id)},
-            {"chosen", entered.exam_id == base::to_string(e.exam_id)}});
+    for (const auto& exam : view.exams)
+        out["exams"].push_back({{"id", base::to_string(exam.exam_id)}, {"exam_title", exam.title},
+            {"course_title", site::find_course_title(view.courses, exam.course_id)},
+            {"chosen", entered.exam_id == base::to_string(exam.exam_id)}});
     for (const auto& other : view.others)
         out["others"].push_back({{"path", template_editor_path(other.template_id)},
             {"other_title", other.title}, {"chosen", other.template_id == id}});
@@ -247,14 +248,15 @@ http::response render_template_view(const context& ctx, const visitor& who, cons
                            view.values.courses, [&](auto course_id) { return of_sales.can_edit(course_id); });
     if (view.saved)
         data["sale"] = sale_status_data(view.offer, who, view.saved->courses.front(), true);
-    if (const auto& p = view.preview)
-        data.update({{"paper", document_view_data(ctx.pages.translations(), p->sample, ctx.site_url)},
-            {"forecast", issuance_forecast_data(tr, view)}, {"counted", std::to_string(p->forecast.at_once)},
+    if (const auto& preview = view.preview)
+        data.update({{"paper", document_view_data(ctx.pages.translations(), preview->sample, ctx.site_url)},
+            {"forecast", issuance_forecast_data(tr, view)},
+            {"counted", std::to_string(preview->forecast.at_once)},
             {"sample", template_editor_path(id) + "/sample.pdf" + template_form_query_string(view.values)},
-            {"lacks_school", p->sample.school == site::name_of_school()},
+            {"lacks_school", preview->sample.school == site::name_of_school()},
             {"is_owner", site::rights_of(who, site::right::owner).can_edit_any()},
-            {"default_title", p->default_title},
-            {"default_text", default_certificate_text(ctx.pages.translations(), p->proposed)}});
+            {"default_title", preview->default_title},
+            {"default_text", default_certificate_text(ctx.pages.translations(), preview->proposed)}});
     auto part = ctx.pages.render_content("certificate_template", data, site::reader_of(who));
     part.is_wide = true;
     part.scripts = {ctx.pages.asset_path("certificate_template.js")};
@@ -285,10 +287,11 @@ async::task<http::response> new_template_page(const context& ctx, http::request&
     auto choose = [&](db::transaction& tx) {
         const auto known = site::active_course_titles(tx, rights.editable_courses());
         const auto templates = list_visible_templates(tx, rights);
-        for (const auto& c : known)
-            if (std::ranges::none_of(templates,
-                    [&](const certificate_template& o) { return o.courses.front() == c.course_id; }))
-                return std::optional(c.course_id);
+        for (const auto& known_course : known)
+            if (std::ranges::none_of(templates, [&](const certificate_template& o) {
+                    return o.courses.front() == known_course.course_id;
+                }))
+                return std::optional(known_course.course_id);
         return known.empty() ? std::nullopt : std::optional(known.front().course_id);
     };
     if (!course)
@@ -379,10 +382,10 @@ async::task<http::response> handle_signature_upload(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto f = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
-    const std::string file(f.content("remove").empty() ? f.content("picture") : "");
+    const auto form = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
+    const std::string file(form.content("remove").empty() ? form.content("picture") : "");
     std::string error;
-    if (!file.empty() || !f.content("remove").empty())
+    if (!file.empty() || !form.content("remove").empty())
         error = co_await site::catch_form_error_text(
             ctx.pages, who, update_signature_image(ctx, who, who.as_actor(request), id, file));
     if (!error.empty())

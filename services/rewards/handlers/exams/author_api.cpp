@@ -43,15 +43,16 @@ async::task<http::response> run_exam_mutation(
         [&](db::transaction& tx) { return change(tx, by, lock_editable_exam(tx, rights_of(who), id)); });
 }
 
-// What the body leaves out stays as it is in `e`.
-exam apply_exam_settings(exam e, site::body_reader& body)
+// What the body leaves out stays as it is in `exam`.
+exam apply_exam_settings(exam exam, site::body_reader& body)
 {
-    const auto title = e.title.empty() ? body.text("title") : body.optional_text("title").value_or(e.title);
-    e.title = site::validate_line(title, "title", max_exam_title_length, 1);
+    const auto title =
+        exam.title.empty() ? body.text("title") : body.optional_text("title").value_or(exam.title);
+    exam.title = site::validate_line(title, "title", max_exam_title_length, 1);
     for (const auto& s : exam_settings)
-        e.*s.member = body.optional_integer(s.name, s.min_value, s.max_value).value_or(e.*s.member);
+        exam.*s.member = body.optional_integer(s.name, s.min_value, s.max_value).value_or(exam.*s.member);
     body.reject_unread_fields();
-    return e;
+    return exam;
 }
 
 async::task<http::response> list_exams_route(const context& ctx, http::request& request, const visitor& who)
@@ -77,9 +78,9 @@ async::task<http::response> create_exam_route(const context& ctx, http::request&
 
 async::task<http::response> get_exam_route(const context& ctx, http::request& request, const visitor& who)
 {
-    return run_exam_query(ctx, request, who, [](db::transaction& tx, const exam& e) {
-        auto out = site::json_of(e);
-        out["questions"] = site::json_of(list_questions(tx, e.exam_id));
+    return run_exam_query(ctx, request, who, [](db::transaction& tx, const exam& exam) {
+        auto out = site::json_of(exam);
+        out["questions"] = site::json_of(list_questions(tx, exam.exam_id));
         return out;
     });
 }
@@ -87,10 +88,10 @@ async::task<http::response> get_exam_route(const context& ctx, http::request& re
 async::task<http::response> update_exam_route(const context& ctx, http::request& request, const visitor& who)
 {
     return run_exam_mutation(
-        ctx, request, who, [&](db::transaction& tx, const site::actor& by, const exam& e) {
+        ctx, request, who, [&](db::transaction& tx, const site::actor& by, const exam& exam) {
             site::body_reader body(request);
-            const auto desired = apply_exam_settings(e, body);
-            update_exam_settings(tx, by, who, e, desired);
+            const auto desired = apply_exam_settings(exam, body);
+            update_exam_settings(tx, by, who, exam, desired);
             return site::json_response(200, site::json_of(desired));
         });
 }
@@ -98,8 +99,8 @@ async::task<http::response> update_exam_route(const context& ctx, http::request&
 async::task<http::response> delete_exam_route(const context& ctx, http::request& request, const visitor& who)
 {
     return run_exam_mutation(
-        ctx, request, who, [](db::transaction& tx, const site::actor& by, const exam& e) {
-            delete_exam(tx, by, e);
+        ctx, request, who, [](db::transaction& tx, const site::actor& by, const exam& exam) {
+            delete_exam(tx, by, exam);
             return site::stored_response{204, ""};
         });
 }
@@ -108,26 +109,27 @@ async::task<http::response> save_question_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
-    question q;
-    q.kind = body.choice<question_kind>("kind");
-    q.text = body.text("text");
-    for (auto& o : body.objects("options", max_options)) {
-        q.options.push_back({o.text("text"), o.optional_flag("is_correct").value_or(false),
-            o.optional_text("tolerance").value_or("")});
-        o.reject_unread_fields();
+    question submitted;
+    submitted.kind = body.choice<question_kind>("kind");
+    submitted.text = body.text("text");
+    for (auto& option_body : body.objects("options", max_options)) {
+        submitted.options.push_back(
+            {option_body.text("text"), option_body.optional_flag("is_correct").value_or(false),
+                option_body.optional_text("tolerance").value_or("")});
+        option_body.reject_unread_fields();
     }
-    q.order = choose_option_order(q, body.optional_text("option_order").value_or(""));
-    q.lesson_id = body.optional_integer("lesson_id");
-    q.is_case_sensitive = body.optional_flag("is_case_sensitive").value_or(false);
+    submitted.order = choose_option_order(submitted, body.optional_text("option_order").value_or(""));
+    submitted.lesson_id = body.optional_integer("lesson_id");
+    submitted.is_case_sensitive = body.optional_flag("is_case_sensitive").value_or(false);
     body.reject_unread_fields();
     const bool is_new = request.method == "POST";
     if (!is_new)
-        q.question_id = site::path_uuid(request, "question");
+        submitted.question_id = site::path_uuid(request, "question");
     return run_exam_mutation(
-        ctx, request, who, [q, is_new](db::transaction& tx, const site::actor& by, const exam& e) {
+        ctx, request, who, [submitted, is_new](db::transaction& tx, const site::actor& by, const exam& exam) {
             if (!is_new)
-                find_question(tx, e, q.question_id);
-            return site::json_response(is_new ? 201 : 200, json_of(save_question(tx, by, e, q)));
+                find_question(tx, exam, submitted.question_id);
+            return site::json_response(is_new ? 201 : 200, json_of(save_question(tx, by, exam, submitted)));
         });
 }
 
@@ -136,8 +138,8 @@ async::task<http::response> delete_question_route(
 {
     const auto id = site::path_uuid(request, "question");
     return run_exam_mutation(
-        ctx, request, who, [id](db::transaction& tx, const site::actor& by, const exam& e) {
-            delete_question(tx, by, e, id);
+        ctx, request, who, [id](db::transaction& tx, const site::actor& by, const exam& exam) {
+            delete_question(tx, by, exam, id);
             return site::stored_response{204, ""};
         });
 }
@@ -167,18 +169,19 @@ async::task<http::response> import_questions_route(
     body.reject_unread_fields();
     const auto language = site::response_language(request, {}, who.language);
     return run_exam_mutation(ctx, request, who,
-        [&ctx, text, lesson_id, is_dry, language](db::transaction& tx, const site::actor& by, const exam& e) {
+        [&ctx, text, lesson_id, is_dry, language](
+            db::transaction& tx, const site::actor& by, const exam& exam) {
             auto found = parse_questions(text, localized_true_false(ctx.pages, language));
             if (!found.value)
                 throw site::invalid("text", found.error);
             auto& drafts = found.value->drafts;
-            validate_exam_lesson(tx, e, lesson_id);
+            validate_exam_lesson(tx, exam, lesson_id);
             for (auto& one : drafts)
                 one.parsed.lesson_id = lesson_id;
             if (is_dry)
-                mark_duplicates(drafts, list_questions(tx, e.exam_id));
+                mark_duplicates(drafts, list_questions(tx, exam.exam_id));
             nlohmann::json out{{"format", found.value->format},
-                {"added", is_dry ? 0 : import_question_drafts(tx, by, e, drafts)}};
+                {"added", is_dry ? 0 : import_question_drafts(tx, by, exam, drafts)}};
             for (const auto& one : drafts) {
                 out["questions"].push_back(question_draft_json(ctx, language, one));
                 out["questions"].back()["line"] = one.line;
@@ -191,8 +194,8 @@ async::task<http::response> list_stepik_steps_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto language = site::response_language(request, {}, who.language);
-    return run_exam_query(ctx, request, who, [&ctx, language](db::transaction& tx, const exam& e) {
-        const auto offer = load_importable_steps(tx, e);
+    return run_exam_query(ctx, request, who, [&ctx, language](db::transaction& tx, const exam& exam) {
+        const auto offer = load_importable_steps(tx, exam);
         nlohmann::json out{{"state", site::json_of(offer.state)}, {"read_at", site::json_of(offer.read_at)},
             {"questions", nlohmann::json::array()}};
         for (const auto& one : offer.drafts)
@@ -206,8 +209,8 @@ async::task<http::response> request_stepik_steps_route(
 {
     site::body_reader(request).reject_unread_fields();
     return run_exam_mutation(
-        ctx, request, who, [](db::transaction& tx, const site::actor& by, const exam& e) {
-            request_stepik_steps(tx, by, e);
+        ctx, request, who, [](db::transaction& tx, const site::actor& by, const exam& exam) {
+            request_stepik_steps(tx, by, exam);
             return site::stored_response{204, ""};
         });
 }
@@ -220,23 +223,23 @@ async::task<http::response> import_steps_route(const context& ctx, http::request
     if (ids.empty())
         throw site::invalid("step_ids", "Specify at least one step.");
     return run_exam_mutation(
-        ctx, request, who, [ids](db::transaction& tx, const site::actor& by, const exam& e) {
+        ctx, request, who, [ids](db::transaction& tx, const site::actor& by, const exam& exam) {
             return site::json_response(
-                200, {{"added", import_steps(tx, by, e, std::set(ids.begin(), ids.end()))}});
+                200, {{"added", import_steps(tx, by, exam, std::set(ids.begin(), ids.end()))}});
         });
 }
 
 async::task<http::response> exam_statistics_route(
     const context& ctx, http::request& request, const visitor& who)
 {
-    return run_exam_query(ctx, request, who, [](db::transaction& tx, const exam& e) {
-        auto out = site::json_of(load_exam_totals(tx, e.exam_id));
+    return run_exam_query(ctx, request, who, [](db::transaction& tx, const exam& exam) {
+        auto out = site::json_of(load_exam_totals(tx, exam.exam_id));
         out["questions"] = nlohmann::json::array();
-        for (const auto& q : list_assessed_questions(tx, e.exam_id))
-            out["questions"].push_back(
-                {{"question_id", site::json_of(q.content.question_id)}, {"text", q.content.text},
-                    {"asked_count", q.results.asked}, {"correct_count", q.results.right},
-                    {"verdict", site::json_of(q.verdict)}, {"answer_counts", q.results.chosen}});
+        for (const auto& assessed : list_assessed_questions(tx, exam.exam_id))
+            out["questions"].push_back({{"question_id", site::json_of(assessed.content.question_id)},
+                {"text", assessed.content.text}, {"asked_count", assessed.results.asked},
+                {"correct_count", assessed.results.right}, {"verdict", site::json_of(assessed.verdict)},
+                {"answer_counts", assessed.results.chosen}});
         return out;
     });
 }
@@ -264,9 +267,9 @@ async::task<http::response> grant_attempt_route(
     const auto user_id = site::path_uuid(request, "user");
     site::body_reader(request).reject_unread_fields();
     return run_exam_mutation(
-        ctx, request, who, [user_id, &who](db::transaction& tx, const site::actor& by, const exam& e) {
+        ctx, request, who, [user_id, &who](db::transaction& tx, const site::actor& by, const exam& exam) {
             return site::json_response(
-                200, {{"attempts_left", grant_extra_attempt(tx, by, who, e, user_id)}});
+                200, {{"attempts_left", grant_extra_attempt(tx, by, who, exam, user_id)}});
         });
 }
 

@@ -11,14 +11,14 @@
 
 namespace coursegate::rewards {
 
-std::string admin_exam_path(const exam& e)
+std::string admin_exam_path(const exam& exam)
 {
-    return "/admin/rewards/exams/" + base::to_string(e.exam_id);
+    return "/admin/rewards/exams/" + base::to_string(exam.exam_id);
 }
 
-nlohmann::json exam_page_data(const exam& e, const std::string& error)
+nlohmann::json exam_page_data(const exam& exam, const std::string& error)
 {
-    return {{"exam_title", e.title}, {"exam_path", admin_exam_path(e)}, {"error", error}};
+    return {{"exam_title", exam.title}, {"exam_path", admin_exam_path(exam)}, {"error", error}};
 }
 
 http::response render_exam_staff_page(const context& ctx, const visitor& who, std::string_view page,
@@ -30,22 +30,22 @@ http::response render_exam_staff_page(const context& ctx, const visitor& who, st
     return to_response(part, data.value("error", "").empty() ? 200 : 422);
 }
 
-nlohmann::json question_with_answers_data(const question& q)
+nlohmann::json question_with_answers_data(const question& question)
 {
-    nlohmann::json out{{"question_id", base::to_string(q.question_id)}, {"text", q.text},
-        {"is_typed", !q.is_multiple_choice()}, {"has_options", !q.options.empty()},
-        {"options", nlohmann::json::array()}, {"keeps_order", q.order != option_order::shuffled},
-        {"is_case_sensitive", q.is_case_sensitive}, {"is_number", q.kind == question_kind::number},
-        {"is_any_right", q.has_alternatives()}};
-    for (std::size_t n = 0; const auto& o : q.options)
+    nlohmann::json out{{"question_id", base::to_string(question.question_id)}, {"text", question.text},
+        {"is_typed", !question.is_multiple_choice()}, {"has_options", !question.options.empty()},
+        {"options", nlohmann::json::array()}, {"keeps_order", question.order != option_order::shuffled},
+        {"is_case_sensitive", question.is_case_sensitive},
+        {"is_number", question.kind == question_kind::number}, {"is_any_right", question.has_alternatives()}};
+    for (std::size_t n = 0; const auto& o : question.options)
         out["options"].push_back({{"text", format_with_tolerance(o)}, {"is_correct", o.is_correct},
-            {"label", option_label(q.order, n++)}});
+            {"label", option_label(question.order, n++)}});
     return out;
 }
 
-std::string format_with_tolerance(const option& o)
+std::string format_with_tolerance(const option& option)
 {
-    return o.tolerance.empty() ? o.text : o.text + " ± " + o.tolerance;
+    return option.tolerance.empty() ? option.text : option.text + " ± " + option.tolerance;
 }
 
 true_false_labels localized_true_false(const site::pages& pages, std::string_view language)
@@ -53,15 +53,17 @@ true_false_labels localized_true_false(const site::pages& pages, std::string_vie
     return {pages.text(language, texts::say("True")), pages.text(language, texts::say("False"))};
 }
 
-option_order choose_option_order(const question& q, const std::string& name)
+option_order choose_option_order(const question& question, const std::string& name)
 {
-    return name.empty() ? detect_option_order(q) : site::validate_choice<option_order>(name, "option_order");
+    return name.empty() ? detect_option_order(question)
+                        : site::validate_choice<option_order>(name, "option_order");
 }
 
-nlohmann::json lesson_options_data(db::transaction& tx, const exam& e, std::optional<std::int64_t> selected)
+nlohmann::json lesson_options_data(
+    db::transaction& tx, const exam& exam, std::optional<std::int64_t> selected)
 {
     auto out = nlohmann::json::array();
-    for (const auto& l : list_exam_lessons(tx, e))
+    for (const auto& l : list_exam_lessons(tx, exam))
         out.push_back({{"lesson_id", l.lesson_id}, {"lesson_title", l.title},
             {"is_selected", l.lesson_id == selected}});
     return out;

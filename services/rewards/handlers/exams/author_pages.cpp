@@ -21,13 +21,13 @@ namespace {
 
 using texts::say;
 
-std::string exam_summary_text(const site::page_translator& tr, const exam& e)
+std::string exam_summary_text(const site::page_translator& tr, const exam& exam)
 {
-    if (e.question_count == 0)
+    if (exam.question_count == 0)
         return tr.text(say("no questions yet"));
-    return tr.plural(say("{n} question"), say("{n} questions"), e.question_count) + " · " +
-           tr.plural(say("{n} minute"), say("{n} minutes"), e.minutes) + " · " +
-           tr.text(say("passing score {percent}%"), {{"percent", std::to_string(e.pass_percent)}});
+    return tr.plural(say("{n} question"), say("{n} questions"), exam.question_count) + " · " +
+           tr.plural(say("{n} minute"), say("{n} minutes"), exam.minutes) + " · " +
+           tr.text(say("passing score {percent}%"), {{"percent", std::to_string(exam.pass_percent)}});
 }
 
 async::task<http::response> render_exam_list(const context& ctx, const visitor& who, std::string error)
@@ -57,11 +57,11 @@ async::task<http::response> admin_exams_page(const context& ctx, http::request&,
 
 async::task<http::response> handle_create_exam(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto course = f.text("course_id");
-    const auto title = f.text("title");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto course = form.text("course_id");
+    const auto title = form.text("title");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
     const auto error =
@@ -81,13 +81,13 @@ async::task<http::response> handle_create_exam(const context& ctx, http::request
     co_return http::response::redirect(path);
 }
 
-std::string question_quality_advice(const site::page_translator& tr, const assessed_question& q)
+std::string question_quality_advice(const site::page_translator& tr, const assessed_question& assessed)
 {
-    switch (q.verdict) {
+    switch (assessed.verdict) {
     case question_quality::wrong_answer_wins:
         return tr.text(
             say("Students answer “{answer}” more often than the correct answer. Check the answer key."),
-            {{"answer", q.top_wrong_answer}});
+            {{"answer", assessed.top_wrong_answer}});
     case question_quality::top_scorers_fail:
         return tr.text(say("Top students miss this question more often than others. It may be ambiguous."));
     case question_quality::too_hard:
@@ -103,36 +103,37 @@ std::string question_quality_advice(const site::page_translator& tr, const asses
     return {};
 }
 
-nlohmann::json assessed_question_data(const site::page_translator& tr, const assessed_question& q)
+nlohmann::json assessed_question_data(const site::page_translator& tr, const assessed_question& assessed)
 {
-    const auto& r = q.results;
-    auto out = question_with_answers_data(q.content);
-    out.update({{"advice", question_quality_advice(tr, q)}, {"asked", r.asked}, {"right", r.right},
-        {"has_lesson", q.content.lesson_id.has_value()}, {"was_asked", r.asked > 0},
-        {"too_few", q.verdict == question_quality::too_few_answers},
-        {"is_harmless", q.verdict == question_quality::too_easy}});
-    if (q.content.is_multiple_choice() && r.asked > 0)
+    const auto& statistics = assessed.results;
+    auto out = question_with_answers_data(assessed.content);
+    out.update({{"advice", question_quality_advice(tr, assessed)}, {"asked", statistics.asked},
+        {"right", statistics.right}, {"has_lesson", assessed.content.lesson_id.has_value()},
+        {"was_asked", statistics.asked > 0},
+        {"too_few", assessed.verdict == question_quality::too_few_answers},
+        {"is_harmless", assessed.verdict == question_quality::too_easy}});
+    if (assessed.content.is_multiple_choice() && statistics.asked > 0)
         for (auto& o : out["options"]) {
-            const auto found = r.chosen.find(o["text"].get<std::string>());
-            o["chosen"] = std::to_string(found == r.chosen.end() ? 0 : found->second);
+            const auto found = statistics.chosen.find(o["text"].get<std::string>());
+            o["chosen"] = std::to_string(found == statistics.chosen.end() ? 0 : found->second);
         }
     return out;
 }
 
 // Describes an attempt as a student will experience it.
-void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& tr, const exam& e)
+void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& tr, const exam& exam)
 {
-    const int needed = (e.attempt_size() * e.pass_percent + 99) / 100;
+    const int needed = (exam.attempt_size() * exam.pass_percent + 99) / 100;
     data["rules"] =
-        tr.plural(say("{n} minute"), say("{n} minutes"), e.minutes) + ", " +
-        tr.plural(say("{n} attempt"), say("{n} attempts"), e.attempt_count) + ". " +
+        tr.plural(say("{n} minute"), say("{n} minutes"), exam.minutes) + ", " +
+        tr.plural(say("{n} attempt"), say("{n} attempts"), exam.attempt_count) + ". " +
         tr.text(say("Questions per attempt: {drawn} of {all}. Correct answers to pass: {needed}."),
-            {{"drawn", std::to_string(e.attempt_size())}, {"all", std::to_string(e.question_count)},
+            {{"drawn", std::to_string(exam.attempt_size())}, {"all", std::to_string(exam.question_count)},
                 {"needed", std::to_string(needed)}});
-    data["is_short"] =
-        e.question_count > 0 && e.question_count <= e.questions_per_attempt && e.attempt_count > 1;
-    data["is_empty"] = e.question_count == 0;
-    data["settings"] = site::json_of(e);
+    data["is_short"] = exam.question_count > 0 && exam.question_count <= exam.questions_per_attempt &&
+                       exam.attempt_count > 1;
+    data["is_empty"] = exam.question_count == 0;
+    data["settings"] = site::json_of(exam);
     for (const auto& s : exam_settings)
         data["max"][s.name] = s.max_value;
 }
@@ -142,16 +143,16 @@ async::task<http::response> render_admin_exam(
 {
     const site::page_translator tr(ctx.pages, who);
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto e = load_editable_exam(tx, rights_of(who), id);
-        auto out = exam_page_data(e, error);
-        add_exam_rules_summary(out, tr, e);
+        const auto exam = load_editable_exam(tx, rights_of(who), id);
+        auto out = exam_page_data(exam, error);
+        add_exam_rules_summary(out, tr, exam);
         const auto totals = load_exam_totals(tx, id);
         out.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants},
             {"passed", totals.passed}, {"has_attempts", totals.participants > 0},
-            {"sees_participants", rights_of(who, site::right::students).can_view(e.course_id)},
-            {"course_title",
-                site::find_course_title(site::course_titles(tx, std::vector{e.course_id}), e.course_id)}});
-        out["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, e.course_id, false);
+            {"sees_participants", rights_of(who, site::right::students).can_view(exam.course_id)},
+            {"course_title", site::find_course_title(
+                                 site::course_titles(tx, std::vector{exam.course_id}), exam.course_id)}});
+        out["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, exam.course_id, false);
         if (added > 0)
             out["added"] = tr.plural(say("{n} question added."), say("{n} questions added."), added);
         for (const auto& one : list_templates(tx))
@@ -179,15 +180,15 @@ async::task<http::response> handle_save_exam_settings(
     const auto by = who.as_actor(request);
     const auto error =
         co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = lock_editable_exam(tx, rights_of(who), id);
-            auto f = site::submitted_form(request);
-            auto desired = e;
-            desired.title = site::validate_line(f.text("title"), "title", max_exam_title_length, 1);
+            const auto exam = lock_editable_exam(tx, rights_of(who), id);
+            auto form = site::submitted_form(request);
+            auto desired = exam;
+            desired.title = site::validate_line(form.text("title"), "title", max_exam_title_length, 1);
             for (const auto& s : exam_settings)
-                desired.*s.member =
-                    static_cast<int>(site::validate_number(f.text(s.name), s.name, s.min_value, s.max_value));
-            f.reject_unread_fields();
-            update_exam_settings(tx, by, who, e, desired);
+                desired.*s.member = static_cast<int>(
+                    site::validate_number(form.text(s.name), s.name, s.min_value, s.max_value));
+            form.reject_unread_fields();
+            update_exam_settings(tx, by, who, exam, desired);
         }));
     if (!error.empty())
         co_return co_await render_admin_exam(ctx, who, id, error);

@@ -29,9 +29,9 @@ nlohmann::json draft_row_data(const context& ctx, const visitor& who, const ques
     return out;
 }
 
-std::string path_after_import(const exam& e, int added)
+std::string path_after_import(const exam& exam, int added)
 {
-    return admin_exam_path(e) + (added > 0 ? "?added=" + std::to_string(added) : "");
+    return admin_exam_path(exam) + (added > 0 ? "?added=" + std::to_string(added) : "");
 }
 
 // ---- Pasted ----
@@ -83,28 +83,29 @@ async::task<http::response> handle_paste_questions(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto f = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
-    const auto file = f.content("file");
-    const auto lesson_id = parse_lesson_field(std::string(f.content("lesson_id")));
-    const bool takes = !f.content("take").empty() && file.empty();
+    const auto form = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
+    const auto file = form.content("file");
+    const auto lesson_id = parse_lesson_field(std::string(form.content("lesson_id")));
+    const bool takes = !form.content("take").empty() && file.empty();
     const auto by = who.as_actor(request);
     const auto truth = localized_true_false(ctx.pages, who.language);
     nlohmann::json data;
     std::string next_url;
     const auto error =
         co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = lock_editable_exam(tx, rights_of(who), id);
-            validate_exam_lesson(tx, e, lesson_id);
-            data = exam_page_data(e);
-            data["lesson_options"] = lesson_options_data(tx, e, lesson_id);
-            auto text = file.empty() ? f.text("text") : value_or_throw(decode_upload_to_utf8(file), "file");
+            const auto exam = lock_editable_exam(tx, rights_of(who), id);
+            validate_exam_lesson(tx, exam, lesson_id);
+            data = exam_page_data(exam);
+            data["lesson_options"] = lesson_options_data(tx, exam, lesson_id);
+            auto text =
+                file.empty() ? form.text("text") : value_or_throw(decode_upload_to_utf8(file), "file");
             auto found = value_or_throw(parse_questions(text, truth), "text");
             if (takes) {
                 for (auto& one : found.drafts)
                     one.parsed.lesson_id = lesson_id;
-                const int added = import_question_drafts(tx, by, e, found.drafts);
+                const int added = import_question_drafts(tx, by, exam, found.drafts);
                 text = found.invalid_questions_text();
-                next_url = text.empty() ? path_after_import(e, added) : "";
+                next_url = text.empty() ? path_after_import(exam, added) : "";
                 if (text.empty())
                     return;
                 data["added"] = ctx.pages.text(
@@ -191,21 +192,21 @@ async::task<http::response> handle_import_stepik_steps(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
     std::optional<std::set<std::int64_t>> picked{std::in_place};
-    for (const auto& step : f.checked_boxes("step"))
+    for (const auto& step : form.checked_boxes("step"))
         picked->insert(site::validate_number(step, "step", 1, INT64_MAX));
-    if (f.text_if_sent("all"))
+    if (form.text_if_sent("all"))
         picked.reset();
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string next_url;
     const auto error =
         co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = lock_editable_exam(tx, rights_of(who), id);
+            const auto exam = lock_editable_exam(tx, rights_of(who), id);
             if (picked && picked->empty())
                 throw site::invalid("step", error_message(say("Select at least one question.")));
-            next_url = path_after_import(e, import_steps(tx, by, e, picked));
+            next_url = path_after_import(exam, import_steps(tx, by, exam, picked));
         }));
     if (!error.empty())
         co_return co_await render_stepik_import(ctx, who, id, error);

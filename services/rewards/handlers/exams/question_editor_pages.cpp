@@ -20,51 +20,52 @@ base::uuid parse_question_id(const http::request& request)
 }
 
 // The form has a row for each option and some empty ones, or one field with an accepted answer in each line.
-nlohmann::json question_editor_data(const question& q)
+nlohmann::json question_editor_data(const question& question)
 {
     constexpr std::size_t fewest_rows = 6;
-    nlohmann::json out{{"text", q.text}, {"kind", base::api_name_of(q.kind)},
-        {"has_choice", q.is_multiple_choice()}, {"is_" + std::string(base::name_of(q.kind)), true},
-        {"is_new", q.question_id.is_nil()},
-        {"order_" + std::string(base::name_of(q.order)), !q.question_id.is_nil()},
-        {"is_case_sensitive", q.is_case_sensitive}, {"is_any_right", q.has_alternatives()},
+    nlohmann::json out{{"text", question.text}, {"kind", base::api_name_of(question.kind)},
+        {"has_choice", question.is_multiple_choice()},
+        {"is_" + std::string(base::name_of(question.kind)), true}, {"is_new", question.question_id.is_nil()},
+        {"order_" + std::string(base::name_of(question.order)), !question.question_id.is_nil()},
+        {"is_case_sensitive", question.is_case_sensitive}, {"is_any_right", question.has_alternatives()},
         {"once", base::to_string(base::new_uuid())}};
     std::string accepted;
-    for (const auto& o : q.options)
+    for (const auto& o : question.options)
         accepted += format_with_tolerance(o) + "\n";
     out["accepted"] = accepted;
-    for (std::size_t n = 0; n < std::clamp(q.options.size() + 2, fewest_rows, max_options); ++n) {
-        const auto o = n < q.options.size() ? q.options[n] : option();
+    for (std::size_t n = 0; n < std::clamp(question.options.size() + 2, fewest_rows, max_options); ++n) {
+        const auto o = n < question.options.size() ? question.options[n] : option();
         out["rows"].push_back({{"n", n + 1}, {"option", o.text}, {"is_correct", o.is_correct},
             {"height", 1 + std::ranges::count(o.text, '\n') + std::ssize(o.text) / 60}});
     }
     return out;
 }
 
-question parse_question_form(site::form& f)
+question parse_question_form(site::form& form)
 {
-    question q;
-    q.kind = f.choice<question_kind>("kind");
-    q.text = f.text("text");
-    q.lesson_id = parse_lesson_field(f.text_or("lesson_id", ""));
-    if (!q.is_multiple_choice()) {
-        for (const auto line : split(f.text("options"), "\n"))
-            q.options.push_back(q.kind == question_kind::number ? parse_number_with_tolerance(line)
-                                                                : option{std::string(line)});
-        q.is_case_sensitive = f.text_if_sent("case_sensitive").has_value();
-        return q;
+    question parsed;
+    parsed.kind = form.choice<question_kind>("kind");
+    parsed.text = form.text("text");
+    parsed.lesson_id = parse_lesson_field(form.text_or("lesson_id", ""));
+    if (!parsed.is_multiple_choice()) {
+        for (const auto line : split(form.text("options"), "\n"))
+            parsed.options.push_back(parsed.kind == question_kind::number ? parse_number_with_tolerance(line)
+                                                                          : option{std::string(line)});
+        parsed.is_case_sensitive = form.text_if_sent("case_sensitive").has_value();
+        return parsed;
     }
     for (std::size_t n = 1; n <= max_options; ++n)
-        q.options.push_back({f.text_or(("option" + std::to_string(n)).c_str(), ""),
-            f.text_if_sent(("right" + std::to_string(n)).c_str()).has_value()});
-    const auto right =
-        std::ranges::count_if(q.options, [](const option& o) { return o.is_correct && !o.text.empty(); });
-    const bool allows_several = f.text_if_sent("several").has_value();
-    const bool is_any_right = f.text_if_sent("any_right").has_value();
-    q.kind = !is_any_right && (allows_several || right > 1) ? question_kind::several : question_kind::one;
-    std::erase_if(q.options, [](const option& o) { return o.text.empty(); });
-    q.order = choose_option_order(q, f.text_or("option_order", ""));
-    return q;
+        parsed.options.push_back({form.text_or(("option" + std::to_string(n)).c_str(), ""),
+            form.text_if_sent(("right" + std::to_string(n)).c_str()).has_value()});
+    const auto right = std::ranges::count_if(
+        parsed.options, [](const option& option) { return option.is_correct && !option.text.empty(); });
+    const bool allows_several = form.text_if_sent("several").has_value();
+    const bool is_any_right = form.text_if_sent("any_right").has_value();
+    parsed.kind =
+        !is_any_right && (allows_several || right > 1) ? question_kind::several : question_kind::one;
+    std::erase_if(parsed.options, [](const option& option) { return option.text.empty(); });
+    parsed.order = choose_option_order(parsed, form.text_or("option_order", ""));
+    return parsed;
 }
 
 async::task<http::response> render_question_form(
@@ -77,13 +78,13 @@ async::task<http::response> render_question_form(
     blank.kind = query.choice<question_kind>("kind").value_or(question_kind::one);
     const bool is_next = query.text("saved").has_value();
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto e = load_editable_exam(tx, rights_of(who), exam_id);
-        const auto q = id.is_nil() ? blank : find_question(tx, e, id);
+        const auto exam = load_editable_exam(tx, rights_of(who), exam_id);
+        const auto q = id.is_nil() ? blank : find_question(tx, exam, id);
         auto out = question_editor_data(q);
-        out["lesson_options"] = lesson_options_data(tx, e, q.lesson_id);
-        out.update(exam_page_data(e, error));
+        out["lesson_options"] = lesson_options_data(tx, exam, q.lesson_id);
+        out.update(exam_page_data(exam, error));
         out["path"] =
-            admin_exam_path(e) + (id.is_nil() ? "/new-question" : "/questions/" + base::to_string(id));
+            admin_exam_path(exam) + (id.is_nil() ? "/new-question" : "/questions/" + base::to_string(id));
         out["is_next"] = is_next;
         return out;
     });
@@ -100,20 +101,20 @@ async::task<http::response> handle_save_question(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto exam_id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto call = site::form_idempotency_key(who, request, f);
-    auto q = parse_question_form(f);
-    q.question_id = parse_question_id(request);
-    const bool wants_another = f.text_if_sent("another").has_value();
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    const auto call = site::form_idempotency_key(who, request, form);
+    auto submitted = parse_question_form(form);
+    submitted.question_id = parse_question_id(request);
+    const bool wants_another = form.text_if_sent("another").has_value();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
     const auto error =
         co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = lock_editable_exam(tx, rights_of(who), exam_id);
-            path = admin_exam_path(e);
+            const auto exam = lock_editable_exam(tx, rights_of(who), exam_id);
+            path = admin_exam_path(exam);
             site::run_idempotent(tx, ctx.keys, call, [&] {
-                save_question(tx, by, e, q);
+                save_question(tx, by, exam, submitted);
                 return site::stored_response{204, ""};
             });
         }));
@@ -122,9 +123,9 @@ async::task<http::response> handle_save_question(
     co_return http::response::redirect(
         path + (wants_another ? "/new-question?saved=1&kind=" +
                                     std::string(base::api_name_of(
-                                        q.is_multiple_choice() ? question_kind::one : q.kind))
-                   : q.question_id.is_nil() ? "?added=1"
-                                            : "#q" + base::to_string(q.question_id)));
+                                        submitted.is_multiple_choice() ? question_kind::one : submitted.kind))
+                   : submitted.question_id.is_nil() ? "?added=1"
+                                                    : "#q" + base::to_string(submitted.question_id)));
 }
 
 async::task<http::response> handle_delete_question(

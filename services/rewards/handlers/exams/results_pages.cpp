@@ -34,23 +34,26 @@ async::task<http::response> render_exam_results(
     const site::page_translator tr(ctx.pages, who);
     const auto rights = rights_of(who);
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto e = load_viewable_exam(tx, rights, id);
+        const auto exam = load_viewable_exam(tx, rights, id);
         auto participants = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
-        auto out = exam_page_data(e, error);
+        auto out = exam_page_data(exam, error);
         out.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()},
             {"has_given", has_given}, {"list_query", list_query(student, skip)},
             {"next", site::drop_extra_row(participants, results_per_page)
                          ? list_query(student, skip + results_per_page)
                          : ""},
-            {"edits", rights_of(who, site::right::course).can_edit(e.course_id)}});
+            {"edits", rights_of(who, site::right::course).can_edit(exam.course_id)}});
         out["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
-        for (const auto& t : participants) {
-            auto line = site::json_of(t);
-            line.update({{"who", !t.name.empty() ? t.name : t.email.value_or(tr.text(texts::say("Student")))},
-                {"email", t.name.empty() ? "" : t.email.value_or("")},
-                {"day", tr.format_time(t.last_started_at)},
-                {"best", t.best_percent ? std::to_string(*t.best_percent) : ""},
-                {"may_give", rights.can_edit(e.course_id) && !t.is_passed && !t.has_open_attempt},
+        for (const auto& participant : participants) {
+            auto line = site::json_of(participant);
+            line.update({{"who", !participant.name.empty()
+                                     ? participant.name
+                                     : participant.email.value_or(tr.text(texts::say("Student")))},
+                {"email", participant.name.empty() ? "" : participant.email.value_or("")},
+                {"day", tr.format_time(participant.last_started_at)},
+                {"best", participant.best_percent ? std::to_string(*participant.best_percent) : ""},
+                {"may_give", rights.can_edit(exam.course_id) && !participant.is_passed &&
+                                 !participant.has_open_attempt},
                 {"once", base::to_string(base::new_uuid())}});
             out["participants"].push_back(std::move(line));
         }
@@ -79,10 +82,10 @@ async::task<http::response> handle_grant_attempt(
     std::string path;
     const auto error =
         co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = load_editable_exam(tx, rights_of(who), id);
-            path = admin_exam_path(e);
+            const auto exam = load_editable_exam(tx, rights_of(who), id);
+            path = admin_exam_path(exam);
             site::run_idempotent(tx, ctx.keys, call,
-                [&] { return site::json_response(200, grant_extra_attempt(tx, by, who, e, user_id)); });
+                [&] { return site::json_response(200, grant_extra_attempt(tx, by, who, exam, user_id)); });
         }));
     if (!error.empty())
         co_return co_await render_exam_results(ctx, request, who, error);

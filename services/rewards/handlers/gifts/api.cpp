@@ -48,17 +48,17 @@ nlohmann::json skip_reason_json(const std::optional<reason>& why)
         {"allowed", site::json_of(why->allowed)}, {"message", texts::in_english(describe_skip_reason(*why))}};
 }
 
-nlohmann::json rule_json(const rule& r)
+nlohmann::json rule_json(const rule& rule)
 {
-    auto out = site::json_of(r);
-    out["stop_reason"] = r.stop_reason ? skip_reason_json(reason{*r.stop_reason}) : nullptr;
+    auto out = site::json_of(rule);
+    out["stop_reason"] = rule.stop_reason ? skip_reason_json(reason{*rule.stop_reason}) : nullptr;
     return out;
 }
 
-nlohmann::json purchase_json(const purchase& p)
+nlohmann::json purchase_json(const purchase& purchase)
 {
-    auto out = site::json_of(p);
-    out["reason"] = p.reason ? skip_reason_json(reason{*p.reason}) : nullptr;
+    auto out = site::json_of(purchase);
+    out["reason"] = purchase.reason ? skip_reason_json(reason{*purchase.reason}) : nullptr;
     return out;
 }
 
@@ -67,20 +67,20 @@ rule parse_rule_body(site::body_reader& body)
     const auto number = [&body](const char* name) -> std::optional<std::int64_t> {
         return body.optional_integer(name, 1, max_stars);
     };
-    rule r;
-    r.occasion = body.text("occasion");
-    r.course_id = body.optional_integer("course_id");
-    r.gift_id = body.optional_text("gift_id");
-    r.min_price_stars = number("min_price_stars");
-    r.max_price_stars = number("max_price_stars");
-    r.min_supply = number("min_supply");
-    r.max_supply = number("max_supply");
-    r.channel = body.optional_text("channel");
-    r.text = body.optional_text("text").value_or("");
-    r.max_stars_per_day = number("max_stars_per_day");
-    r.max_gifts_per_person = number("max_gifts_per_person");
-    r.max_total_stars = number("max_total_stars");
-    return r;
+    rule parsed;
+    parsed.occasion = body.text("occasion");
+    parsed.course_id = body.optional_integer("course_id");
+    parsed.gift_id = body.optional_text("gift_id");
+    parsed.min_price_stars = number("min_price_stars");
+    parsed.max_price_stars = number("max_price_stars");
+    parsed.min_supply = number("min_supply");
+    parsed.max_supply = number("max_supply");
+    parsed.channel = body.optional_text("channel");
+    parsed.text = body.optional_text("text").value_or("");
+    parsed.max_stars_per_day = number("max_stars_per_day");
+    parsed.max_gifts_per_person = number("max_gifts_per_person");
+    parsed.max_total_stars = number("max_total_stars");
+    return parsed;
 }
 
 api_response list_bots_route(const context& ctx, http::request& request, const visitor& who)
@@ -88,17 +88,19 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"bots", nlohmann::json::array()}};
-        for (const auto& b : list_own_bots(tx, site::rights_of(who))) {
-            const auto s = load_planner_input(tx, b, ctx.gift_stars_a_day);
+        for (const auto& app : list_own_bots(tx, site::rights_of(who))) {
+            const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
             auto rules = nlohmann::json::array();
-            for (const auto& r : s.rules)
+            for (const auto& r : planning.rules)
                 rules.push_back(rule_json(r));
-            out["bots"].push_back({{"bot", b.name}, {"username", b.username}, {"courses", b.courses},
-                {"balance", site::json_of(s.snapshot.balance)}, {"refund_reserve_stars", s.snapshot.reserve},
-                {"spent_in_24_hours", s.spent.stars_spent_by_bot(s.snapshot.now - one_day)},
-                {"max_stars_per_day", s.snapshot.max_stars_per_day},
-                {"notifies_of_new_gifts", std::ranges::count(list_catalog_watchers(tx, b), who.user_id) > 0},
-                {"catalogue", site::json_of(s.snapshot.catalog)}, {"rules", rules}});
+            out["bots"].push_back({{"bot", app.name}, {"username", app.username}, {"courses", app.courses},
+                {"balance", site::json_of(planning.snapshot.balance)},
+                {"refund_reserve_stars", planning.snapshot.reserve},
+                {"spent_in_24_hours", planning.spent.stars_spent_by_bot(planning.snapshot.now - one_day)},
+                {"max_stars_per_day", planning.snapshot.max_stars_per_day},
+                {"notifies_of_new_gifts",
+                    std::ranges::count(list_catalog_watchers(tx, app), who.user_id) > 0},
+                {"catalogue", site::json_of(planning.snapshot.catalog)}, {"rules", rules}});
         }
         return out;
     });
@@ -111,15 +113,16 @@ api_response preview_gift_plan_route(const context& ctx, http::request& request,
     const auto name = query.text("bot"), gift_id = query.text("gift_id");
     query.reject_unread_fields();
     return run_bot_query(ctx, who, name, [&ctx, gift_id](db::transaction& tx, const bot& app) {
-        const auto s = load_planner_input(tx, app, ctx.gift_stars_a_day);
-        const dry_run run(s, gift_id);
+        const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
+        const dry_run run(planning, gift_id);
         nlohmann::json out{{"decisions", nlohmann::json::array()}};
         for (const auto& one : run.decisions) {
-            const auto& o = s.occasions[one.occasion];
-            out["decisions"].push_back({{"rule_id", site::json_or_null(run.rules[one.rule].rule_id)},
-                {"occasion", o.kind()}, {"occasion_id", o.id}, {"user_id", site::json_of(o.user_id)},
-                {"name", o.name}, {"gift", site::json_of(one.chosen_gift)},
-                {"skip_reason", skip_reason_json(one.skip_reason)}});
+            const auto& occasion = planning.occasions[one.occasion];
+            out["decisions"].push_back(
+                {{"rule_id", site::json_or_null(run.rules[one.rule].rule_id)}, {"occasion", occasion.kind()},
+                    {"occasion_id", occasion.id}, {"user_id", site::json_of(occasion.user_id)},
+                    {"name", occasion.name}, {"gift", site::json_of(one.chosen_gift)},
+                    {"skip_reason", skip_reason_json(one.skip_reason)}});
         }
         return out;
     });
@@ -135,7 +138,7 @@ api_response list_purchases_route(const context& ctx, http::request& request, co
     return run_bot_query(ctx, who, name, [&who, before, limit](db::transaction& tx, const bot& app) {
         return site::list_response("purchases",
             list_purchases(tx, site::rights_of(who), app, before, limit + 1), limit, purchase_json,
-            [](const purchase& p) { return site::cursor_after(p.purchase_id); });
+            [](const purchase& purchase) { return site::cursor_after(purchase.purchase_id); });
     });
 }
 
@@ -156,16 +159,17 @@ api_response send_gifts_route(const context& ctx, http::request& request, const 
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
-    approval a{body.optional_text("rule_id", site::validate_uuid), body.optional_text("text").value_or("")};
+    approval approved{
+        body.optional_text("rule_id", site::validate_uuid), body.optional_text("text").value_or("")};
     for (auto& one : body.objects("gifts", max_selections)) {
-        a.selections.push_back({one.text("occasion_id"), one.text("gift_id"), one.integer("stars")});
+        approved.selections.push_back({one.text("occasion_id"), one.text("gift_id"), one.integer("stars")});
         one.reject_unread_fields();
     }
     body.reject_unread_fields();
-    return run_bot_mutation(
-        ctx, request, who, name, [&ctx, a, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+    return run_bot_mutation(ctx, request, who, name,
+        [&ctx, approved, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
             return nlohmann::json{
-                {"purchase_ids", site::json_of(send_gifts(tx, by, app, ctx.gift_stars_a_day, a))}};
+                {"purchase_ids", site::json_of(send_gifts(tx, by, app, ctx.gift_stars_a_day, approved))}};
         });
 }
 
@@ -173,15 +177,15 @@ api_response skip_gifts_route(const context& ctx, http::request& request, const 
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
-    approval a{body.optional_text("rule_id", site::validate_uuid)};
+    approval approved{body.optional_text("rule_id", site::validate_uuid)};
     for (auto& one : body.objects("gifts", max_selections)) {
-        a.selections.push_back({one.text("occasion_id"), ""});
+        approved.selections.push_back({one.text("occasion_id"), ""});
         one.reject_unread_fields();
     }
     body.reject_unread_fields();
     return run_bot_mutation(
-        ctx, request, who, name, [a, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
-            return nlohmann::json{{"skipped", skip_gifts(tx, by, app, a)}};
+        ctx, request, who, name, [approved, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+            return nlohmann::json{{"skipped", skip_gifts(tx, by, app, approved)}};
         });
 }
 
@@ -189,14 +193,14 @@ api_response save_rule_route(const context& ctx, http::request& request, const v
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
-    auto r = parse_rule_body(body);
+    auto rule = parse_rule_body(body);
     body.reject_unread_fields();
-    r.rule_id = site::path_uuid(request, "id");
+    rule.rule_id = site::path_uuid(request, "id");
     if (!who.user_id.is_nil())
-        r.author_id = who.user_id;
+        rule.author_id = who.user_id;
     return run_bot_mutation(
-        ctx, request, who, name, [r, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
-            return rule_json(save_rule(tx, by, app, validate_rule(r, app)));
+        ctx, request, who, name, [rule, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+            return rule_json(save_rule(tx, by, app, validate_rule(rule, app)));
         });
 }
 
@@ -215,13 +219,14 @@ api_response backtest_rule_route(const context& ctx, http::request& request, con
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
-    const auto r = parse_rule_body(body);
+    const auto rule = parse_rule_body(body);
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name, [&ctx, r](db::transaction& tx, const bot& app) {
-        const auto s = load_planner_input(tx, app, ctx.gift_stars_a_day);
-        const auto past = backtest_rule(tx, app, s, validate_rule(r, app));
+    return run_bot_mutation(ctx, request, who, name, [&ctx, rule](db::transaction& tx, const bot& app) {
+        const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
+        const auto past = backtest_rule(tx, app, planning, validate_rule(rule, app));
         nlohmann::json out{{"occasions", past.occasions}, {"gifts", past.gifts}, {"stars", past.stars},
-            {"balance", site::json_of(s.snapshot.balance)}, {"not_sent_gifts", nlohmann::json::array()}};
+            {"balance", site::json_of(planning.snapshot.balance)},
+            {"not_sent_gifts", nlohmann::json::array()}};
         for (const auto& [why, occasions] : past.not_sent_gifts)
             out["not_sent_gifts"].push_back(
                 {{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});

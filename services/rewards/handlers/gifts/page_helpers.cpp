@@ -24,64 +24,66 @@ std::string admin_page_path(const bot& app)
     return "/admin/gifts?bot=" + base::percent_encode(app.name);
 }
 
-std::string admin_page_path(const rule& r)
+std::string admin_page_path(const rule& rule)
 {
-    return "/admin/gifts/rules/" + base::to_string(r.rule_id);
+    return "/admin/gifts/rules/" + base::to_string(rule.rule_id);
 }
 
-std::string format_gift_label(const texts::localizer& tr, const gift& g)
+std::string format_gift_label(const texts::localizer& tr, const gift& gift)
 {
-    return g.emoji + "\u00a0" + tr.number(g.stars) + "\u00a0⭐";
+    return gift.emoji + "\u00a0" + tr.number(gift.stars) + "\u00a0⭐";
 }
 
-std::string format_gift_label(const texts::localizer& tr, const rule& r, const std::vector<gift>& catalogue)
+std::string format_gift_label(
+    const texts::localizer& tr, const rule& rule, const std::vector<gift>& catalogue)
 {
     auto what = tr.text(say("a matching gift"));
-    if (r.gift_id) {
-        const auto listed = std::ranges::find(catalogue, *r.gift_id, &gift::gift_id);
+    if (rule.gift_id) {
+        const auto listed = std::ranges::find(catalogue, *rule.gift_id, &gift::gift_id);
         what = format_gift_label(
-            tr, gift{"", listed == catalogue.end() ? "🎁" : listed->emoji, r.max_price_stars.value_or(0)});
+            tr, gift{"", listed == catalogue.end() ? "🎁" : listed->emoji, rule.max_price_stars.value_or(0)});
     }
-    const texts::values arguments{{"gift", what}, {"channel", r.channel.value_or("")}};
-    if (r.occasion == on_new_gift)
+    const texts::values arguments{{"gift", what}, {"channel", rule.channel.value_or("")}};
+    if (rule.occasion == on_new_gift)
         return tr.text(say("Send each new matching gift to {channel}"), arguments);
-    return tr.text(r.channel ? say("On course completion: {gift} to {channel}")
-                             : say("On course completion: {gift} to the student"),
+    return tr.text(rule.channel ? say("On course completion: {gift} to {channel}")
+                                : say("On course completion: {gift} to the student"),
         arguments);
 }
 
-std::string rule_status_text(const texts::localizer& tr, const rule& r)
+std::string rule_status_text(const texts::localizer& tr, const rule& rule)
 {
-    if (r.stop_reason)
+    if (rule.stop_reason)
         return translate(
-            tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*r.stop_reason})});
-    return tr.text(r.requires_approval ? say("This rule requires your approval.")
-                                       : say("This rule sends gifts automatically."));
+            tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*rule.stop_reason})});
+    return tr.text(rule.requires_approval ? say("This rule requires your approval.")
+                                          : say("This rule sends gifts automatically."));
 }
 
-std::string occasion_label(const texts::localizer& tr, const occasion& o)
+std::string occasion_label(const texts::localizer& tr, const occasion& occasion)
 {
-    return o.user_id ? o.name : tr.text(say("New gift {gift}"), {{"gift", o.name}});
+    return occasion.user_id ? occasion.name : tr.text(say("New gift {gift}"), {{"gift", occasion.name}});
 }
 
-std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& w)
+std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& snapshot)
 {
-    return w.balance ? tr.text(say("The bot has {stars} ⭐."), {{"stars", tr.number(*w.balance)}})
-                     : translate(tr, describe_skip_reason({"balance_unknown"}));
+    return snapshot.balance
+               ? tr.text(say("The bot has {stars} ⭐."), {{"stars", tr.number(*snapshot.balance)}})
+               : translate(tr, describe_skip_reason({"balance_unknown"}));
 }
 
-nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& s, const dry_run& run,
-    std::size_t ordinal, const site::contact_links& links)
+nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& planning,
+    const dry_run& run, std::size_t ordinal, const site::contact_links& links)
 {
     constexpr std::size_t max_names = 20;
     std::map<std::string, std::vector<const occasion*>> by_sentence;
-    for (const auto& d : run.decisions) {
-        if (d.rule != ordinal || !d.skip_reason)
+    for (const auto& decision : run.decisions) {
+        if (decision.rule != ordinal || !decision.skip_reason)
             continue;
         // Manual sending is not a rule that somebody made: earlier graduates are merely too long ago.
-        if (!run.rules[ordinal].rule_id.is_nil() || d.skip_reason->code != "before_rule")
-            by_sentence[translate(tr, describe_skip_reason(*d.skip_reason))].push_back(
-                &s.occasions[d.occasion]);
+        if (!run.rules[ordinal].rule_id.is_nil() || decision.skip_reason->code != "before_rule")
+            by_sentence[translate(tr, describe_skip_reason(*decision.skip_reason))].push_back(
+                &planning.occasions[decision.occasion]);
     }
     auto out = nlohmann::json::array();
     for (const auto& [sentence, occasions] : by_sentence) {

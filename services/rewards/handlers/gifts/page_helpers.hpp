@@ -20,22 +20,23 @@ using page_response = async::task<http::response>;
 http::response render_admin_page(
     const context& ctx, const visitor& who, std::string_view page, nlohmann::json data);
 
-std::string admin_page_path(const bot& app); // the bot's page; ends in a query
-std::string admin_page_path(const rule& r);  // the rule's page
+std::string admin_page_path(const bot& app);   // the bot's page; ends in a query
+std::string admin_page_path(const rule& rule); // the rule's page
 
 // "💝 15 ⭐"
-std::string format_gift_label(const texts::localizer& tr, const gift& g);
+std::string format_gift_label(const texts::localizer& tr, const gift& gift);
 // "On course completion: 💝 15 ⭐ to the student"
-std::string format_gift_label(const texts::localizer& tr, const rule& r, const std::vector<gift>& catalogue);
+std::string format_gift_label(
+    const texts::localizer& tr, const rule& rule, const std::vector<gift>& catalogue);
 // Whether the rule requires approval or is automatic, or why it has stopped.
-std::string rule_status_text(const texts::localizer& tr, const rule& r);
+std::string rule_status_text(const texts::localizer& tr, const rule& rule);
 // The student's name, or the new gift.
-std::string occasion_label(const texts::localizer& tr, const occasion& o);
+std::string occasion_label(const texts::localizer& tr, const occasion& occasion);
 // "The bot has 210 ⭐.", or that the balance is not known.
-std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& w);
+std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& snapshot);
 
 // For the part gift_skip_reasons: the occasions that get nothing from the rule number `ordinal` of `run`, by reason.
-nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& s, const dry_run& run,
-    std::size_t ordinal, const site::contact_links& links);
+nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& planning,
+    const dry_run& run, std::size_t ordinal, const site::contact_links& links);
 
 } // namespace coursegate::rewards::gifts

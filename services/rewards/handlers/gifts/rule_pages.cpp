@@ -28,20 +28,20 @@ BOOST_DESCRIBE_STRUCT(rule_form_values, (),
     (bot, occasion, course_id, gift_id, min_price_stars, max_price_stars, min_supply, max_supply, channel,
         text, max_stars_per_day, max_gifts_per_person, max_total_stars))
 
-std::string format_optional_number(const std::optional<std::int64_t>& n)
+std::string format_optional_number(const std::optional<std::int64_t>& number)
 {
-    return n ? std::to_string(*n) : "";
+    return number ? std::to_string(*number) : "";
 }
 
-rule_form_values rule_to_form_values(const rule& r)
+rule_form_values rule_to_form_values(const rule& rule)
 {
-    return {r.bot, r.occasion, format_optional_number(r.course_id),
-        r.gift_id ? *r.gift_id + "_" + format_optional_number(r.max_price_stars) : "",
-        r.gift_id ? "" : format_optional_number(r.min_price_stars),
-        r.gift_id ? "" : format_optional_number(r.max_price_stars), format_optional_number(r.min_supply),
-        format_optional_number(r.max_supply), r.channel.value_or(""), r.text,
-        format_optional_number(r.max_stars_per_day), format_optional_number(r.max_gifts_per_person),
-        format_optional_number(r.max_total_stars)};
+    return {rule.bot, rule.occasion, format_optional_number(rule.course_id),
+        rule.gift_id ? *rule.gift_id + "_" + format_optional_number(rule.max_price_stars) : "",
+        rule.gift_id ? "" : format_optional_number(rule.min_price_stars),
+        rule.gift_id ? "" : format_optional_number(rule.max_price_stars),
+        format_optional_number(rule.min_supply), format_optional_number(rule.max_supply),
+        rule.channel.value_or(""), rule.text, format_optional_number(rule.max_stars_per_day),
+        format_optional_number(rule.max_gifts_per_person), format_optional_number(rule.max_total_stars)};
 }
 
 std::optional<std::int64_t> parse_optional_number(const std::string& text, const char* field)
@@ -49,44 +49,45 @@ std::optional<std::int64_t> parse_optional_number(const std::string& text, const
     return text.empty() ? std::nullopt : std::optional(site::validate_number(text, field, 1, max_stars));
 }
 
-rule parse_rule_form(const rule_form_values& t, const bot& app)
+rule parse_rule_form(const rule_form_values& entered, const bot& app)
 {
-    rule r{.occasion = t.occasion, .text = t.text};
-    if (!t.course_id.empty())
-        r.course_id = site::validate_stepik_id(t.course_id, "course_id");
-    r.min_price_stars = parse_optional_number(t.min_price_stars, "min_price_stars");
-    r.max_price_stars = parse_optional_number(t.max_price_stars, "max_price_stars");
-    r.min_supply = parse_optional_number(t.min_supply, "min_supply");
-    r.max_supply = parse_optional_number(t.max_supply, "max_supply");
-    if (const auto cut = t.gift_id.rfind('_'); !t.gift_id.empty()) {
-        if (r.min_price_stars || r.max_price_stars || r.min_supply || r.max_supply)
+    rule parsed{.occasion = entered.occasion, .text = entered.text};
+    if (!entered.course_id.empty())
+        parsed.course_id = site::validate_stepik_id(entered.course_id, "course_id");
+    parsed.min_price_stars = parse_optional_number(entered.min_price_stars, "min_price_stars");
+    parsed.max_price_stars = parse_optional_number(entered.max_price_stars, "max_price_stars");
+    parsed.min_supply = parse_optional_number(entered.min_supply, "min_supply");
+    parsed.max_supply = parse_optional_number(entered.max_supply, "max_supply");
+    if (const auto cut = entered.gift_id.rfind('_'); !entered.gift_id.empty()) {
+        if (parsed.min_price_stars || parsed.max_price_stars || parsed.min_supply || parsed.max_supply)
             throw site::invalid("gift_id",
                 input::error_message{
                     std::string(say("Select a specific gift or set price and supply filters, not both."))});
-        r.gift_id = t.gift_id.substr(0, cut);
-        r.min_price_stars = r.max_price_stars = parse_optional_number(t.gift_id.substr(cut + 1), "gift_id");
+        parsed.gift_id = entered.gift_id.substr(0, cut);
+        parsed.min_price_stars = parsed.max_price_stars =
+            parse_optional_number(entered.gift_id.substr(cut + 1), "gift_id");
     }
-    if (!t.channel.empty())
-        r.channel = t.channel;
-    r.max_stars_per_day = parse_optional_number(t.max_stars_per_day, "max_stars_per_day");
-    r.max_gifts_per_person = parse_optional_number(t.max_gifts_per_person, "max_gifts_per_person");
-    r.max_total_stars = parse_optional_number(t.max_total_stars, "max_total_stars");
-    return validate_rule(std::move(r), app);
+    if (!entered.channel.empty())
+        parsed.channel = entered.channel;
+    parsed.max_stars_per_day = parse_optional_number(entered.max_stars_per_day, "max_stars_per_day");
+    parsed.max_gifts_per_person = parse_optional_number(entered.max_gifts_per_person, "max_gifts_per_person");
+    parsed.max_total_stars = parse_optional_number(entered.max_total_stars, "max_total_stars");
+    return validate_rule(std::move(parsed), app);
 }
 
 // The cheapest gift, for ten students a day and a hundred in all.
-rule suggested_rule(const site::page_translator& tr, const bot& app, const bot_snapshot& w)
+rule suggested_rule(const site::page_translator& tr, const bot& app, const bot_snapshot& snapshot)
 {
-    rule r{.bot = app.name,
+    rule suggested{.bot = app.name,
         .text = tr.text(say("Congratulations on completing the course!")),
         .max_gifts_per_person = 1};
-    if (const auto g = cheapest_matching_gift({}, w.catalog)) {
-        r.gift_id = g->gift_id;
-        r.min_price_stars = r.max_price_stars = g->stars;
-        r.max_stars_per_day = 10 * g->stars;
-        r.max_total_stars = 100 * g->stars;
+    if (const auto cheapest = cheapest_matching_gift({}, snapshot.catalog)) {
+        suggested.gift_id = cheapest->gift_id;
+        suggested.min_price_stars = suggested.max_price_stars = cheapest->stars;
+        suggested.max_stars_per_day = 10 * cheapest->stars;
+        suggested.max_total_stars = 100 * cheapest->stars;
     }
-    return r;
+    return suggested;
 }
 
 struct rule_request
@@ -129,12 +130,12 @@ rule_view load_rule_view(
     return out;
 }
 
-nlohmann::json backtest_result_data(const site::page_translator& tr, const rule& r, const backtest& past)
+nlohmann::json backtest_result_data(const site::page_translator& tr, const rule& rule, const backtest& past)
 {
     const texts::values arguments{{"stars", tr.number(past.stars)}};
     nlohmann::json out;
     out["cost"] =
-        r.occasion == on_new_gift
+        rule.occasion == on_new_gift
             ? tr.plural(say("{n} new gift in the last 30 days: {stars} ⭐."),
                   say("{n} new gifts in the last 30 days: {stars} ⭐."), past.occasions, arguments)
             : tr.plural(say("{n} course completion in the last 30 days: {stars} ⭐."),
@@ -145,48 +146,50 @@ nlohmann::json backtest_result_data(const site::page_translator& tr, const rule&
     return out;
 }
 
-void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, const planner_input& s,
-    const rule& r, const site::contact_links& links)
+void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, const planner_input& planning,
+    const rule& rule, const site::contact_links& links)
 {
-    const dry_run run(s);
-    const auto ordinal = std::ranges::find(run.rules, r.rule_id, &rule::rule_id) - run.rules.begin();
-    data["reasons"] = skip_reasons_data(tr, s, run, static_cast<std::size_t>(ordinal), links);
+    const dry_run run(planning);
+    const auto ordinal = std::ranges::find(run.rules, rule.rule_id, &rule::rule_id) - run.rules.begin();
+    data["reasons"] = skip_reasons_data(tr, planning, run, static_cast<std::size_t>(ordinal), links);
     data["has_reasons"] = !data["reasons"].empty();
-    data["heading"] = format_gift_label(tr, r, s.snapshot.catalog);
-    data["saved"] = {{"state", rule_status_text(tr, r)}, {"version", r.version},
-        {"is_stopped", r.stop_reason.has_value()}, {"can_be_automatic", r.stop_reason || r.requires_approval},
-        {"can_ask", r.stop_reason || !r.requires_approval},
-        {"spent", tr.number(s.spent.stars_spent_by_rule(r.rule_id, base::time_point::min()))}};
+    data["heading"] = format_gift_label(tr, rule, planning.snapshot.catalog);
+    data["saved"] = {{"state", rule_status_text(tr, rule)}, {"version", rule.version},
+        {"is_stopped", rule.stop_reason.has_value()},
+        {"can_be_automatic", rule.stop_reason || rule.requires_approval},
+        {"can_ask", rule.stop_reason || !rule.requires_approval},
+        {"spent", tr.number(planning.spent.stars_spent_by_rule(rule.rule_id, base::time_point::min()))}};
 }
 
 page_response render_rule_page(const context& ctx, const visitor& who, rule_request asked)
 {
-    const auto v =
+    const auto view =
         co_await ctx.db.snapshot([&](db::transaction& tx) { return load_rule_view(tx, ctx, who, asked); });
     const site::page_translator tr(ctx.pages, who);
-    const auto entered = asked.sent.value_or(rule_to_form_values(v.shown));
+    const auto entered = asked.sent.value_or(rule_to_form_values(view.shown));
     nlohmann::json data{{"typed", site::json_of(entered)}, {"fault", asked.error},
-        {"bot_path", admin_page_path(v.for_bot)}, {"action", admin_page_path(rule{.rule_id = asked.rule_id})},
-        {"heading", tr.text(say("New rule"))}, {"is_for_new_gift", entered.occasion == on_new_gift},
-        {"balance", format_star_balance(tr, v.planning.snapshot)},
+        {"bot_path", admin_page_path(view.for_bot)},
+        {"action", admin_page_path(rule{.rule_id = asked.rule_id})}, {"heading", tr.text(say("New rule"))},
+        {"is_for_new_gift", entered.occasion == on_new_gift},
+        {"balance", format_star_balance(tr, view.planning.snapshot)},
         {"has_more", entered.gift_id.empty() || !entered.channel.empty()},
         {"is_tried", asked.sent.has_value()}};
-    for (const auto& c : v.courses)
+    for (const auto& c : view.courses)
         data["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
             {"is_chosen", entered.course_id == std::to_string(c.course_id)}});
     // The rule's own gift stays a choice when its price has changed or Telegram has removed it.
-    auto choices = v.planning.snapshot.catalog;
-    const auto value_of = [](const gift& g) { return g.gift_id + "_" + std::to_string(g.stars); };
-    if (v.saved && v.saved->gift_id && !cheapest_matching_gift(*v.saved, choices))
-        choices.push_back({*v.saved->gift_id, "🎁", v.saved->max_price_stars.value_or(0)});
+    auto choices = view.planning.snapshot.catalog;
+    const auto value_of = [](const gift& gift) { return gift.gift_id + "_" + std::to_string(gift.stars); };
+    if (view.saved && view.saved->gift_id && !cheapest_matching_gift(*view.saved, choices))
+        choices.push_back({*view.saved->gift_id, "🎁", view.saved->max_price_stars.value_or(0)});
     for (const auto& g : choices)
         data["choices"].push_back({{"value", value_of(g)}, {"label", format_gift_label(tr, g)},
             {"is_chosen", entered.gift_id == value_of(g)}});
     data["by_ranges"] = entered.gift_id.empty();
-    if (v.past)
-        data["past"] = backtest_result_data(tr, v.shown, *v.past);
-    if (v.saved)
-        add_saved_rule_data(data, tr, v.planning, *v.saved, v.links);
+    if (view.past)
+        data["past"] = backtest_result_data(tr, view.shown, *view.past);
+    if (view.saved)
+        add_saved_rule_data(data, tr, view.planning, *view.saved, view.links);
     co_return render_admin_page(ctx, who, "gift_rule", std::move(data));
 }
 
@@ -210,22 +213,22 @@ page_response edit_rule_page(const context& ctx, http::request& request, const v
 // With intent=try nothing is saved: the form comes back with its backtest. A resent form saves the same values.
 page_response handle_save_rule(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     const auto entered = site::read_fields<rule_form_values>(
-        f, {"course_id", "gift_id", "min_price_stars", "max_price_stars", "min_supply", "max_supply",
-               "channel", "text", "max_stars_per_day", "max_gifts_per_person", "max_total_stars"});
-    const bool only_tries = f.text_or("intent", "save") == "try";
-    f.reject_unread_fields();
+        form, {"course_id", "gift_id", "min_price_stars", "max_price_stars", "min_supply", "max_supply",
+                  "channel", "text", "max_stars_per_day", "max_gifts_per_person", "max_total_stars"});
+    const bool only_tries = form.text_or("intent", "save") == "try";
+    form.reject_unread_fields();
     rule_request again{site::path_uuid(request, "id"), entered.bot, entered};
     const auto by = who.as_actor(request);
     again.error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto b = load_own_bot(tx, site::rights_of(who), entered.bot);
-            auto r = parse_rule_form(entered, b);
-            r.rule_id = again.rule_id;
-            r.author_id = who.user_id;
+            const auto app = load_own_bot(tx, site::rights_of(who), entered.bot);
+            auto rule = parse_rule_form(entered, app);
+            rule.rule_id = again.rule_id;
+            rule.author_id = who.user_id;
             if (!only_tries)
-                save_rule(tx, by, b, r);
+                save_rule(tx, by, app, rule);
         }));
     if (only_tries || !again.error.empty())
         co_return co_await render_rule_page(ctx, who, again);
@@ -242,10 +245,10 @@ page_response handle_set_approval_mode(const context& ctx, http::request& reques
     const auto by = who.as_actor(request);
     again.error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            auto [b, r] = load_own_rule(tx, site::rights_of(who), again.rule_id);
-            r.version = version;
-            r.author_id = who.user_id;
-            set_requires_approval(tx, by, b, r, !request.path.ends_with("/automatic"));
+            auto [app, rule] = load_own_rule(tx, site::rights_of(who), again.rule_id);
+            rule.version = version;
+            rule.author_id = who.user_id;
+            set_requires_approval(tx, by, app, rule, !request.path.ends_with("/automatic"));
         }));
     if (!again.error.empty())
         co_return co_await render_rule_page(ctx, who, again);

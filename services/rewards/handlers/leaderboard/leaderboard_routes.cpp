@@ -57,11 +57,11 @@ async::task<http::response> leaderboard_page(const context& ctx, http::request&,
     const auto found = co_await load_own_ranks(ctx, who);
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"none", found.empty()}};
-    for (const auto& p : found) {
-        auto one = site::json_of(p);
-        one["has_place"] = p.rank.has_value();
-        one["has_medals"] = !p.medals.empty();
-        one["all_points"] = tr.number(p.points);
+    for (const auto& standing : found) {
+        auto one = site::json_of(standing);
+        one["has_place"] = standing.rank.has_value();
+        one["has_medals"] = !standing.medals.empty();
+        one["all_points"] = tr.number(standing.points);
         data["courses"].push_back(std::move(one));
     }
     co_return to_response(ctx.pages.render_content("leaderboard", data, reader_of(who)));
@@ -82,11 +82,11 @@ async::task<http::response> leaderboard_settings_page(const context& ctx, http::
     const auto found = co_await load_leaderboard_settings(ctx, who);
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"tab", staff_tabs_data(who, "leaderboards")}, {"none", found.empty()}};
-    for (const auto& s : found) {
-        auto one = site::json_of(s);
-        if (s.ranked_student_count > 0)
+    for (const auto& leaderboard : found) {
+        auto one = site::json_of(leaderboard);
+        if (leaderboard.ranked_student_count > 0)
             one["how_many"] = tr.plural(say("{n} student ranked this month"),
-                say("{n} students ranked this month"), s.ranked_student_count);
+                say("{n} students ranked this month"), leaderboard.ranked_student_count);
         data["courses"].push_back(std::move(one));
     }
     auto part = ctx.pages.render_content("leaderboard_settings", data, reader_of(who));

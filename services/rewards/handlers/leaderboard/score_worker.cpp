@@ -16,16 +16,17 @@ struct points_change_handler
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const events::lesson_passed& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::lesson_passed& event, events::message_context&) const
     {
         co_await db.transact(
-            [&](db::transaction& tx) { recalculate_scores(tx, e.course_id, {e.stepik_user_id}); });
+            [&](db::transaction& tx) { recalculate_scores(tx, event.course_id, {event.stepik_user_id}); });
         co_return events::verdict::ack();
     }
     async::task<events::verdict> operator()(
-        const events::course_structure_synced& e, events::message_context&) const
+        const events::course_structure_synced& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { invalidate_scores(tx, e.course_id); });
+        co_await db.transact([&](db::transaction& tx) { invalidate_scores(tx, event.course_id); });
         co_return events::verdict::ack();
     }
 };

@@ -202,17 +202,18 @@ exam_taker lock_exam_taker(db::transaction& tx, const site::visitor& who, const 
 
 base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const exam_taker& taker)
 {
-    const auto& e = taker.settings;
+    const auto& exam = taker.settings;
     auto drawn = nlohmann::json::array();
-    const auto limit = static_cast<std::size_t>(e.questions_per_attempt);
-    for (const auto& q : pick_random_questions(list_questions(tx, e.exam_id), limit, base::random_bytes(32)))
+    const auto limit = static_cast<std::size_t>(exam.questions_per_attempt);
+    for (const auto& q :
+        pick_random_questions(list_questions(tx, exam.exam_id), limit, base::random_bytes(32)))
         drawn.push_back(question_to_json(q));
     record_gateway_visibility(tx);
     if (taker.is_staff)
-        tx.exec(delete_trials, e.exam_id, user_id);
+        tx.exec(delete_trials, exam.exam_id, user_id);
     const auto id = base::new_uuid();
-    if (drawn.empty() || tx.exec(insert_attempt, id, e.exam_id, user_id, drawn.dump(), e.pass_percent,
-                               e.minutes, taker.is_staff)
+    if (drawn.empty() || tx.exec(insert_attempt, id, exam.exam_id, user_id, drawn.dump(), exam.pass_percent,
+                               exam.minutes, taker.is_staff)
                              .empty())
         throw site::request_error(site::error_kind::conflict,
             base::name_of(drawn.empty() ? attempt_blocker::no_questions : attempt_blocker::no_attempts_left),
@@ -259,25 +260,26 @@ void submit_attempt(db::transaction& tx, const base::uuid& attempt_id)
     const auto open = tx.exec(lock_open_attempt, attempt_id);
     if (open.empty())
         return;
-    exam_finished e;
+    exam_finished event;
     std::vector<bool> marks;
     for (const auto& q : list_attempt_questions(tx, attempt_id)) {
         marks.push_back(is_correct_answer(q.content, q.given));
-        e.correct_count += marks.back() ? 1 : 0;
-        ++e.question_count;
+        event.correct_count += marks.back() ? 1 : 0;
+        ++event.question_count;
     }
-    e.is_passed = percent_correct(e.correct_count, e.question_count) >= db::get<int>(open[0], "pass_percent");
-    tx.exec(close_attempt, attempt_id, marks, e.correct_count, e.is_passed);
+    event.is_passed =
+        percent_correct(event.correct_count, event.question_count) >= db::get<int>(open[0], "pass_percent");
+    tx.exec(close_attempt, attempt_id, marks, event.correct_count, event.is_passed);
     if (db::get<bool>(open[0], "is_preview"))
         return;
-    e.attempt_id = attempt_id;
-    e.exam_id = db::get<base::uuid>(open[0], "exam_id");
-    e.title = db::get<std::string>(open[0], "title");
-    e.user_id = db::get<base::uuid>(open[0], "user_id");
-    e.course_id = db::get<std::int64_t>(open[0], "course_id");
-    outbox::add(tx, "rewards", e);
-    if (e.is_passed)
-        enqueue_user_for_issuance(tx, e.user_id);
+    event.attempt_id = attempt_id;
+    event.exam_id = db::get<base::uuid>(open[0], "exam_id");
+    event.title = db::get<std::string>(open[0], "title");
+    event.user_id = db::get<base::uuid>(open[0], "user_id");
+    event.course_id = db::get<std::int64_t>(open[0], "course_id");
+    outbox::add(tx, "rewards", event);
+    if (event.is_passed)
+        enqueue_user_for_issuance(tx, event.user_id);
 }
 
 std::optional<unclear_answer> submit_own_attempt(

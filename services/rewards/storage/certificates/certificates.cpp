@@ -81,20 +81,20 @@ site::request_error certificate_conflict_error(std::string_view sentence, std::s
 // A locked certificate, and its template.
 struct locked_certificate
 {
-    certificate c;
-    certificate_template d;
+    certificate stored;
+    certificate_template definition;
 
     locked_certificate(db::transaction& tx, const base::uuid& certificate_id)
     {
         if (tx.exec(lock_one_certificate, certificate_id).empty())
             throw site::not_found("Certificate not found.");
-        c = find_certificate(tx, certificate_id).value();
-        d = find_template(tx, c.template_id).value();
+        stored = find_certificate(tx, certificate_id).value();
+        definition = find_template(tx, stored.template_id).value();
     }
 
     void require_issued() const
     {
-        if (!c.newest)
+        if (!stored.newest)
             throw certificate_conflict_error(texts::say("This certificate has not been issued yet."));
     }
 
@@ -102,11 +102,11 @@ struct locked_certificate
     void write_audit_log(db::transaction& tx, const site::actor& by, std::string_view what,
         const nlohmann::json& before, nlohmann::json after) const
     {
-        after["title"] = d.title;
-        after["user_id"] = base::to_string(c.user_id);
+        after["title"] = definition.title;
+        after["user_id"] = base::to_string(stored.user_id);
         site::write_audit(tx, "rewards", by, what,
-            "course/" + std::to_string(d.courses.front()) + "/certificate/" +
-                base::to_string(c.certificate_id),
+            "course/" + std::to_string(definition.courses.front()) + "/certificate/" +
+                base::to_string(stored.certificate_id),
             before, after);
     }
 };
@@ -142,21 +142,22 @@ bool was_revoked_before_erasure(db::transaction& tx, std::string_view code)
     return db::get_first<bool>(tx.exec(select_erased_code, code), "was_revoked").value_or(false);
 }
 
-bool may_read_certificate(db::transaction& tx, const certificate& c, const site::visitor& who)
+bool may_read_certificate(db::transaction& tx, const certificate& certificate, const site::visitor& who)
 {
-    if (c.shared_at || who.user_id == c.user_id)
+    if (certificate.shared_at || who.user_id == certificate.user_id)
         return true;
     const auto rights = rights_of(who, site::right::students);
-    const auto d = find_template(tx, c.template_id).value();
-    return std::ranges::all_of(d.courses, [&](std::int64_t course_id) { return rights.can_view(course_id); });
+    const auto definition = find_template(tx, certificate.template_id).value();
+    return std::ranges::all_of(
+        definition.courses, [&](std::int64_t course_id) { return rights.can_view(course_id); });
 }
 
 certificate set_certificate_public(
     db::transaction& tx, const site::actor& by, const base::uuid& certificate_id, bool is_shared)
 {
     const locked_certificate held(tx, certificate_id);
-    if (held.c.shared_at.has_value() == is_shared)
-        return held.c;
+    if (held.stored.shared_at.has_value() == is_shared)
+        return held.stored;
     held.require_issued();
     tx.exec(update_certificate_shared, certificate_id, is_shared);
     held.write_audit_log(
@@ -170,32 +171,33 @@ certificate set_holder_name(db::transaction& tx, const signing_context& signing,
     using texts::say;
     const auto checked = validate_holder_name(name, "name");
     const locked_certificate held(tx, certificate_id);
-    const auto& c = held.c;
-    if (checked == (c.newest ? c.newest->name : c.name.value_or("")))
-        return c;
-    const bool is_holders_correction = c.newest && who == name_editor::holder;
-    if (c.revoked_at)
+    const auto& current = held.stored;
+    if (checked == (current.newest ? current.newest->name : current.name.value_or("")))
+        return current;
+    const bool is_holders_correction = current.newest && who == name_editor::holder;
+    if (current.revoked_at)
         throw certificate_conflict_error(say("The name on a revoked certificate cannot be changed."), "name");
-    if (is_holders_correction && c.is_name_corrected)
+    if (is_holders_correction && current.is_name_corrected)
         throw certificate_conflict_error(
             say("You have already corrected the name once. To change it again, contact the course author."),
             "name");
-    if (c.version >= max_certificate_versions)
+    if (current.version >= max_certificate_versions)
         throw certificate_conflict_error(
             say("The name on this certificate has been changed too many times."), "name");
 
     tx.exec(update_certificate_name, certificate_id, checked, is_holders_correction);
-    if (c.newest) {
-        auto corrected = *c.newest;
+    if (current.newest) {
+        auto corrected = *current.newest;
         corrected.name = checked;
-        sign_next_version(tx, signing, current_signing_key(tx, signing.keys), c, std::move(corrected));
+        sign_next_version(tx, signing, current_signing_key(tx, signing.keys), current, std::move(corrected));
     }
     else
-        reconcile_certificates(tx, signing, held.d, {c.user_id}, false);
+        reconcile_certificates(tx, signing, held.definition, {current.user_id}, false);
     auto out = find_certificate(tx, certificate_id);
     if (!out)
         throw site::not_found("The certificate requirements are no longer met.");
-    held.write_audit_log(tx, by, "certificate.rename", {{"version", c.version}}, {{"version", out->version}});
+    held.write_audit_log(
+        tx, by, "certificate.rename", {{"version", current.version}}, {{"version", out->version}});
     return std::move(*out);
 }
 
@@ -206,32 +208,34 @@ certificate revoke_certificate(db::transaction& tx, const site::actor& by, const
     const locked_certificate held(tx, certificate_id);
     held.require_issued();
     // A revocation by staff replaces one by a refund, so that buying again does not undo it.
-    if (held.c.revoked_by)
-        return held.c;
-    held.write_audit_log(tx, by, "certificate.revoke", {{"state", base::name_of(held.c.state)}},
+    if (held.stored.revoked_by)
+        return held.stored;
+    held.write_audit_log(tx, by, "certificate.revoke", {{"state", base::name_of(held.stored.state)}},
         {{"state", base::name_of(certificate_state::withdrawn)}});
-    return mark_revoked(tx, held.d, certificate_id, &by, staff_id, why);
+    return mark_revoked(tx, held.definition, certificate_id, &by, staff_id, why);
 }
 
 certificate restore_certificate(db::transaction& tx, const site::actor& by, const base::uuid& certificate_id)
 {
     const locked_certificate held(tx, certificate_id);
-    if (!held.c.revoked_at)
-        return held.c;
-    if (held.d.is_sold && held.c.order_id && !load_candidate(tx, held.d, held.c.user_id).order_id) {
-        if (held.c.is_refunded())
+    if (!held.stored.revoked_at)
+        return held.stored;
+    if (held.definition.is_sold && held.stored.order_id &&
+        !load_candidate(tx, held.definition, held.stored.user_id).order_id)
+    {
+        if (held.stored.is_refunded())
             throw certificate_conflict_error(
                 texts::say("This certificate was refunded. It will be restored if purchased again."));
         // The staff's revocation ends, and that of the refund stays.
         held.write_audit_log(tx, by, "certificate.restore",
             {{"state", base::name_of(certificate_state::withdrawn)}},
             {{"state", base::name_of(certificate_state::withdrawn)}});
-        return mark_revoked(tx, held.d, certificate_id, &by);
+        return mark_revoked(tx, held.definition, certificate_id, &by);
     }
     held.write_audit_log(tx, by, "certificate.restore",
         {{"state", base::name_of(certificate_state::withdrawn)}},
         {{"state", base::name_of(certificate_state::issued)}});
-    return mark_restored(tx, held.d, certificate_id, &by);
+    return mark_restored(tx, held.definition, certificate_id, &by);
 }
 
 } // namespace coursegate::rewards

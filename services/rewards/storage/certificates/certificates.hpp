@@ -29,7 +29,7 @@ bool was_revoked_before_erasure(db::transaction& tx, std::string_view code);
 
 // True if `who` may read the page and the files: everybody once the certificate is shared, before that the
 // holder and the staff who see all courses of the template.
-bool may_read_certificate(db::transaction& tx, const certificate& c, const site::visitor& who);
+bool may_read_certificate(db::transaction& tx, const certificate& certificate, const site::visitor& who);
 
 // Makes the page public or private. Throws site::request_error (conflict) for sharing a certificate that is only
 // earned.

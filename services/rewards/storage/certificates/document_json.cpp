@@ -4,19 +4,20 @@
 
 namespace coursegate::rewards {
 
-std::string serialize_document(const certificate_document& p)
+std::string serialize_document(const certificate_document& document)
 {
-    nlohmann::json out{{"code", p.code}, {"version", p.version}, {"language", p.language},
-        {"school", p.school}, {"name", p.name}, {"text", p.text}, {"title", p.title},
-        {"courses", nlohmann::json::array()}, {"date", base::to_iso8601(p.date)}, {"signer", p.signer},
-        {"signer_role", p.signer_role}, {"time_zone", p.time_zone}};
-    for (const auto& c : p.courses)
+    nlohmann::json out{{"code", document.code}, {"version", document.version},
+        {"language", document.language}, {"school", document.school}, {"name", document.name},
+        {"text", document.text}, {"title", document.title}, {"courses", nlohmann::json::array()},
+        {"date", base::to_iso8601(document.date)}, {"signer", document.signer},
+        {"signer_role", document.signer_role}, {"time_zone", document.time_zone}};
+    for (const auto& c : document.courses)
         out["courses"].push_back({{"course_id", c.course_id}, {"title", c.title}, {"lessons", c.lessons}});
-    if (p.exam)
-        out["exam"] = {
-            {"title", p.exam->title}, {"percent", p.exam->percent}, {"pass_percent", p.exam->pass_percent}};
-    if (p.signature)
-        out["signature"] = *p.signature;
+    if (document.exam)
+        out["exam"] = {{"title", document.exam->title}, {"percent", document.exam->percent},
+            {"pass_percent", document.exam->pass_percent}};
+    if (document.signature)
+        out["signature"] = *document.signature;
     return out.dump();
 }
 

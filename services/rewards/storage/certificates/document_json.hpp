@@ -8,7 +8,7 @@
 
 namespace coursegate::rewards {
 
-std::string serialize_document(const certificate_document& p);
+std::string serialize_document(const certificate_document& document);
 certificate_document deserialize_document(
     std::string_view json); // throws if serialize_document() did not write it
 

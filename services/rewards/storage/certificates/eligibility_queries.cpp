@@ -90,10 +90,10 @@ struct required_lessons
     std::vector<std::int64_t> lesson_ids;
 };
 
-required_lessons load_required_lessons(db::transaction& tx, const certificate_template& d)
+required_lessons load_required_lessons(db::transaction& tx, const certificate_template& definition)
 {
     required_lessons out;
-    for (const auto& row : tx.exec(select_template_lessons, d.courses)) {
+    for (const auto& row : tx.exec(select_template_lessons, definition.courses)) {
         const auto course_id = db::get<std::int64_t>(row, "course_id");
         if (out.courses.empty() || out.courses.back().course_id != course_id)
             out.courses.push_back({course_id, db::get<std::string>(row, "title")});
@@ -112,87 +112,88 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
 {
     auto out = db::read<issuance_state>(row);
 
-    auto& c = out.facts;
-    c.user_id = db::get_optional<base::uuid>(row, "user_id");
-    c.was_revoked = db::get<bool>(row, "was_revoked");
-    c.is_closed = db::get<bool>(row, "is_closed");
-    c.is_excluded = c.was_revoked || c.is_closed || db::get<bool>(row, "is_left_out");
-    c.courses = lessons.courses;
+    auto& facts = out.facts;
+    facts.user_id = db::get_optional<base::uuid>(row, "user_id");
+    facts.was_revoked = db::get<bool>(row, "was_revoked");
+    facts.is_closed = db::get<bool>(row, "is_closed");
+    facts.is_excluded = facts.was_revoked || facts.is_closed || db::get<bool>(row, "is_left_out");
+    facts.courses = lessons.courses;
     const auto passed = db::get<std::vector<std::int64_t>>(row, "passed");
-    for (std::size_t i = 0; i < c.courses.size(); ++i)
-        c.courses[i].passed = static_cast<int>(passed.at(i));
-    c.has_earned = db::get<bool>(row, "has_earned");
-    c.has_certificate = out.certificate_id && out.state != certificate_state::earned;
-    c.last_passed_at = db::get_optional<base::time_point>(row, "last_passed_at");
-    c.is_backfill = db::get<bool>(row, "is_backfill");
-    c.exam_passed_at = db::get_optional<base::time_point>(row, "submitted_at");
-    if (c.exam_passed_at)
-        c.exam = passed_exam{db::get<std::string>(row, "exam_title"), db::get<int>(row, "percent"),
+    for (std::size_t i = 0; i < facts.courses.size(); ++i)
+        facts.courses[i].passed = static_cast<int>(passed.at(i));
+    facts.has_earned = db::get<bool>(row, "has_earned");
+    facts.has_certificate = out.certificate_id && out.state != certificate_state::earned;
+    facts.last_passed_at = db::get_optional<base::time_point>(row, "last_passed_at");
+    facts.is_backfill = db::get<bool>(row, "is_backfill");
+    facts.exam_passed_at = db::get_optional<base::time_point>(row, "submitted_at");
+    if (facts.exam_passed_at)
+        facts.exam = passed_exam{db::get<std::string>(row, "exam_title"), db::get<int>(row, "percent"),
             db::get<int>(row, "pass_percent")};
-    c.order_id = db::get_optional<base::uuid>(row, "paid_order_id");
-    c.name = input::clean_text(db::get<std::string>(row, "name"));
+    facts.order_id = db::get_optional<base::uuid>(row, "paid_order_id");
+    facts.name = input::clean_text(db::get<std::string>(row, "name"));
     return out;
 }
 
 } // namespace
 
-std::vector<issuance_state> load_issuance_states(db::transaction& tx, const certificate_template& d,
+std::vector<issuance_state> load_issuance_states(db::transaction& tx, const certificate_template& definition,
     const std::optional<std::vector<base::uuid>>& user_ids)
 {
     std::vector<issuance_state> out;
-    if (d.courses.empty())
+    if (definition.courses.empty())
         return out;
-    const auto lessons = load_required_lessons(tx, d);
-    for (const auto& row : tx.exec(select_issuance_states, d.template_id, d.courses, d.exam_id,
-             lessons.course_ids, lessons.lesson_ids, user_ids))
+    const auto lessons = load_required_lessons(tx, definition);
+    for (const auto& row : tx.exec(select_issuance_states, definition.template_id, definition.courses,
+             definition.exam_id, lessons.course_ids, lessons.lesson_ids, user_ids))
         out.push_back(issuance_state_from_row(row, lessons));
     return out;
 }
 
-candidate load_candidate(db::transaction& tx, const certificate_template& d, const base::uuid& user_id)
+candidate load_candidate(
+    db::transaction& tx, const certificate_template& definition, const base::uuid& user_id)
 {
-    auto found = load_issuance_states(tx, d, std::vector{user_id});
+    auto found = load_issuance_states(tx, definition, std::vector{user_id});
     return found.empty() ? candidate{} : std::move(found.front().facts);
 }
 
-std::vector<candidate> list_candidates(db::transaction& tx, const certificate_template& d)
+std::vector<candidate> list_candidates(db::transaction& tx, const certificate_template& definition)
 {
     std::vector<candidate> out;
-    for (auto& c : load_issuance_states(tx, d, std::nullopt))
+    for (auto& c : load_issuance_states(tx, definition, std::nullopt))
         out.push_back(std::move(c.facts));
     return out;
 }
 
-issuance_forecast forecast_issuance(db::transaction& tx, const certificate_template& d)
+issuance_forecast forecast_issuance(db::transaction& tx, const certificate_template& definition)
 {
-    auto out = compute_issuance_forecast(d, list_candidates(tx, d));
-    for (const auto& row : tx.exec(select_student_names, d.template_id, d.courses))
+    auto out = compute_issuance_forecast(definition, list_candidates(tx, definition));
+    for (const auto& row : tx.exec(select_student_names, definition.template_id, definition.courses))
         update_longest_name(out, input::clean_text(db::get<std::string>(row, "name")));
-    for (const auto& c : load_required_lessons(tx, d).courses)
+    for (const auto& c : load_required_lessons(tx, definition).courses)
         if (c.passable == 0)
             out.unfinishable.push_back(c.course_id);
     return out;
 }
 
 certificate_document build_certificate_document(
-    db::transaction& tx, const certificate_template& d, const std::string& name)
+    db::transaction& tx, const certificate_template& definition, const std::string& name)
 {
     certificate_document out;
-    out.language = d.language;
-    out.school = issuer_school_name(tx, d.courses);
+    out.language = definition.language;
+    out.school = issuer_school_name(tx, definition.courses);
     out.name = name;
-    out.text = d.text;
-    out.title = d.title;
-    for (const auto& c : load_required_lessons(tx, d).courses)
+    out.text = definition.text;
+    out.title = definition.title;
+    for (const auto& c : load_required_lessons(tx, definition).courses)
         out.courses.push_back({c.course_id, c.title, c.passable});
-    for (const auto& exam : tx.exec(select_exam_on_document, d.exam_id)) {
+    for (const auto& exam : tx.exec(select_exam_on_document, definition.exam_id)) {
         const int mark = db::get<int>(exam, "pass_percent");
         out.exam = passed_exam{db::get<std::string>(exam, "title"), mark, mark};
     }
     out.date = base::now();
-    out.signer = d.signer;
-    out.signer_role = d.signer_role;
-    out.signature = d.signature;
+    out.signer = definition.signer;
+    out.signer_role = definition.signer_role;
+    out.signature = definition.signature;
     return out;
 }
 

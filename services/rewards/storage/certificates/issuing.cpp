@@ -69,37 +69,37 @@ std::string generate_certificate_code()
 class certificate_reconciler
 {
 public:
-    certificate_reconciler(
-        db::transaction& tx, const signing_context& signing, const certificate_template& d, bool is_bulk)
-        : tx_(tx), signing_(signing), template_(d), is_bulk_(is_bulk)
+    certificate_reconciler(db::transaction& tx, const signing_context& signing,
+        const certificate_template& definition, bool is_bulk)
+        : tx_(tx), signing_(signing), template_(definition), is_bulk_(is_bulk)
     {}
 
-    void apply_issuance_action(const issuance_state& c)
+    void apply_issuance_action(const issuance_state& student)
     {
-        if (c.is_key_stolen) {
-            const auto old = load_certificate(c.certificate_id.value());
+        if (student.is_key_stolen) {
+            const auto old = load_certificate(student.certificate_id.value());
             sign_next_version(tx_, signing_, cached_signing_key(), old, old.newest.value());
         }
-        switch (next_issuance_action(template_, c)) {
+        switch (next_issuance_action(template_, student)) {
         case issuance_action::none:
             break;
         case issuance_action::wait:
-            notify_holder(c, record_earned_certificate(c));
+            notify_holder(student, record_earned_certificate(student));
             break;
         case issuance_action::drop:
-            tx_.exec(delete_earned_certificate, c.certificate_id);
+            tx_.exec(delete_earned_certificate, student.certificate_id);
             break;
         case issuance_action::issue:
-            issue_certificate(c);
+            issue_certificate(student);
             break;
         case issuance_action::revoke:
-            mark_revoked(tx_, template_, c.certificate_id.value(), nullptr);
+            mark_revoked(tx_, template_, student.certificate_id.value(), nullptr);
             break;
         case issuance_action::restore:
-            mark_restored(tx_, template_, c.certificate_id.value(), nullptr);
+            mark_restored(tx_, template_, student.certificate_id.value(), nullptr);
             [[fallthrough]];
         case issuance_action::record_order:
-            tx_.exec(update_certificate_order, c.certificate_id, c.facts.order_id);
+            tx_.exec(update_certificate_order, student.certificate_id, student.facts.order_id);
             break;
         }
     }
@@ -117,36 +117,36 @@ private:
         return *key_;
     }
 
-    certificate record_earned_certificate(const issuance_state& c)
+    certificate record_earned_certificate(const issuance_state& student)
     {
-        const auto rows =
-            tx_.exec(upsert_earned_certificate, base::new_uuid(), template_.template_id, c.facts.user_id,
-                generate_certificate_code(), requirement_names(missing_requirements(template_, c.facts)),
-                template_.courses, c.facts.last_passed_at, finished_before_enabled(template_, c));
+        const auto rows = tx_.exec(upsert_earned_certificate, base::new_uuid(), template_.template_id,
+            student.facts.user_id, generate_certificate_code(),
+            requirement_names(missing_requirements(template_, student.facts)), template_.courses,
+            student.facts.last_passed_at, finished_before_enabled(template_, student));
         return load_certificate(db::get<base::uuid>(rows[0], "certificate_id"));
     }
 
-    void issue_certificate(const issuance_state& c)
+    void issue_certificate(const issuance_state& student)
     {
-        const auto earned = record_earned_certificate(c);
+        const auto earned = record_earned_certificate(student);
         if (!blank_)
             blank_ = build_certificate_document(tx_, template_, "");
-        auto p = *blank_;
-        p.name = c.facts.name;
-        p.courses.clear();
-        for (const auto& course : c.facts.courses)
-            p.courses.push_back({course.course_id, course.title, course.passed});
-        p.exam = c.facts.exam;
-        p.date = std::max(earned.earned_at, c.facts.exam_passed_at.value_or(earned.earned_at));
-        p.time_zone =
-            db::get_first<std::string>(tx_.exec(select_holder_time_zone, c.facts.user_id), "time_zone")
+        auto document = *blank_;
+        document.name = student.facts.name;
+        document.courses.clear();
+        for (const auto& course : student.facts.courses)
+            document.courses.push_back({course.course_id, course.title, course.passed});
+        document.exam = student.facts.exam;
+        document.date = std::max(earned.earned_at, student.facts.exam_passed_at.value_or(earned.earned_at));
+        document.time_zone =
+            db::get_first<std::string>(tx_.exec(select_holder_time_zone, student.facts.user_id), "time_zone")
                 .value_or("UTC");
-        if (c.facts.order_id)
-            tx_.exec(update_certificate_order, earned.certificate_id, c.facts.order_id);
-        sign_next_version(tx_, signing_, cached_signing_key(), earned, std::move(p));
+        if (student.facts.order_id)
+            tx_.exec(update_certificate_order, earned.certificate_id, student.facts.order_id);
+        sign_next_version(tx_, signing_, cached_signing_key(), earned, std::move(document));
         const auto issued = load_certificate(earned.certificate_id);
         publish_certificate_event(tx_, issued);
-        notify_holder(c, issued);
+        notify_holder(student, issued);
     }
 
     // An earlier graduate who has just passed the exam, paid or given a name is notified like everybody else.
@@ -173,47 +173,47 @@ events::cause cause_of_change(const site::actor* by)
 } // namespace
 
 void reconcile_certificates(db::transaction& tx, const signing_context& signing,
-    const certificate_template& d, const std::vector<base::uuid>& user_ids, bool is_bulk)
+    const certificate_template& definition, const std::vector<base::uuid>& user_ids, bool is_bulk)
 {
-    tx.exec(lock_certificates_of_people, d.template_id, user_ids);
-    certificate_reconciler clerk(tx, signing, d, is_bulk);
-    for (const auto& c : load_issuance_states(tx, d, user_ids))
+    tx.exec(lock_certificates_of_people, definition.template_id, user_ids);
+    certificate_reconciler clerk(tx, signing, definition, is_bulk);
+    for (const auto& c : load_issuance_states(tx, definition, user_ids))
         clerk.apply_issuance_action(c);
 }
 
 void sign_next_version(db::transaction& tx, const signing_context& signing, const signing_key& key,
-    const certificate& c, certificate_document p)
+    const certificate& certificate, certificate_document document)
 {
-    p.code = c.code;
-    p.version = c.version + 1;
+    document.code = certificate.code;
+    document.version = certificate.version + 1;
     const auto credential_id = base::new_uuid();
     const auto jws =
         key.key.sign(signing.site_url + std::string(key_path_prefix) + std::to_string(key.number),
-            jwt_payload(make_credential(
-                signing.pages.translations(), signing.site_url, c.template_id, credential_id, p)));
-    tx.exec(insert_signed_version, c.certificate_id, p.version, serialize_document(p), credential_id,
-        key.number, jws);
+            jwt_payload(make_credential(signing.pages.translations(), signing.site_url,
+                certificate.template_id, credential_id, document)));
+    tx.exec(insert_signed_version, certificate.certificate_id, document.version, serialize_document(document),
+        credential_id, key.number, jws);
 }
 
-certificate mark_revoked(db::transaction& tx, const certificate_template& d, const base::uuid& certificate_id,
-    const site::actor* by, const std::optional<base::uuid>& staff_id,
+certificate mark_revoked(db::transaction& tx, const certificate_template& definition,
+    const base::uuid& certificate_id, const site::actor* by, const std::optional<base::uuid>& staff_id,
     const std::optional<std::string>& reason)
 {
     tx.exec(update_revoked, certificate_id, staff_id, reason);
-    auto c = find_certificate(tx, certificate_id).value();
-    publish_certificate_event(tx, c, cause_of_change(by));
-    notify_certificate_state(tx, d, c, true); // staff cause a refund, too
-    return c;
+    auto certificate = find_certificate(tx, certificate_id).value();
+    publish_certificate_event(tx, certificate, cause_of_change(by));
+    notify_certificate_state(tx, definition, certificate, true); // staff cause a refund, too
+    return certificate;
 }
 
-certificate mark_restored(db::transaction& tx, const certificate_template& d,
+certificate mark_restored(db::transaction& tx, const certificate_template& definition,
     const base::uuid& certificate_id, const site::actor* by)
 {
     tx.exec(update_restored, certificate_id);
-    auto c = find_certificate(tx, certificate_id).value();
-    publish_certificate_event(tx, c, cause_of_change(by));
-    notify_certificate_restored(tx, d, c);
-    return c;
+    auto certificate = find_certificate(tx, certificate_id).value();
+    publish_certificate_event(tx, certificate, cause_of_change(by));
+    notify_certificate_restored(tx, definition, certificate);
+    return certificate;
 }
 
 } // namespace coursegate::rewards

@@ -21,18 +21,18 @@ namespace coursegate::rewards {
 // Two transactions must not make the same certificate: the caller holds the people's rows in `issuance_queue`, or the lock of a
 // certificate that exists.
 void reconcile_certificates(db::transaction& tx, const signing_context& signing,
-    const certificate_template& d, const std::vector<base::uuid>& user_ids, bool is_bulk);
+    const certificate_template& definition, const std::vector<base::uuid>& user_ids, bool is_bulk);
 
-// Signs `p` as the next version of `c`, which the caller has locked.
+// Signs `document` as the next version of `certificate`, which the caller has locked.
 void sign_next_version(db::transaction& tx, const signing_context& signing, const signing_key& key,
-    const certificate& c, certificate_document p);
+    const certificate& certificate, certificate_document document);
 
 // These two change the state of a locked certificate, publish the event, and notify the holder. A revocation without
 // `staff_id` is a refund's. `by` is null for the worker.
-certificate mark_revoked(db::transaction& tx, const certificate_template& d, const base::uuid& certificate_id,
-    const site::actor* by, const std::optional<base::uuid>& staff_id = {},
+certificate mark_revoked(db::transaction& tx, const certificate_template& definition,
+    const base::uuid& certificate_id, const site::actor* by, const std::optional<base::uuid>& staff_id = {},
     const std::optional<std::string>& reason = {});
-certificate mark_restored(db::transaction& tx, const certificate_template& d,
+certificate mark_restored(db::transaction& tx, const certificate_template& definition,
     const base::uuid& certificate_id, const site::actor* by);
 
 } // namespace coursegate::rewards

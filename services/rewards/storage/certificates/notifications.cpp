@@ -21,26 +21,29 @@ struct certificate_notification
     std::string link;
 };
 
-void notify_certificate_holder(db::transaction& tx, const certificate_template& d, const certificate& c,
-    bool is_unasked, const certificate_notification& content)
+void notify_certificate_holder(db::transaction& tx, const certificate_template& definition,
+    const certificate& certificate, bool is_unasked, const certificate_notification& content)
 {
-    events::notification_requested notification(events::sender::course_if(is_unasked, d.courses.front()),
-        c.user_id, "certificate/" + base::to_string(c.certificate_id) + "/" + content.deduplication_key,
-        content.heading, content.text, {{"title", c.newest ? c.newest->title : d.title}});
+    events::notification_requested notification(
+        events::sender::course_if(is_unasked, definition.courses.front()), certificate.user_id,
+        "certificate/" + base::to_string(certificate.certificate_id) + "/" + content.deduplication_key,
+        content.heading, content.text,
+        {{"title", certificate.newest ? certificate.newest->title : definition.title}});
     notification.topic = "certificates";
-    if (c.revocation_reason)
-        notification.values["reason"] = *c.revocation_reason;
+    if (certificate.revocation_reason)
+        notification.values["reason"] = *certificate.revocation_reason;
     notification.set_link(content.link, content.button);
-    notification.course_id = d.courses.front();
+    notification.course_id = definition.courses.front();
     outbox::add(tx, "rewards", notification);
 }
 
-certificate_notification missing_step_notification(const certificate_template& d, const std::string& first)
+certificate_notification missing_step_notification(
+    const certificate_template& definition, const std::string& first)
 {
     if (first == "exam")
         return {first, say("Take the exam to earn your certificate"),
             say("You have passed all lessons. The certificate “{title}” also requires the exam."),
-            say("Go to exam"), "/exams/" + base::to_string(d.exam_id.value())};
+            say("Go to exam"), "/exams/" + base::to_string(definition.exam_id.value())};
     if (first == "purchase")
         return {first, say("You have earned a certificate"),
             say("You have met all requirements for the certificate “{title}”. You can buy it now."),
@@ -58,40 +61,42 @@ std::string unique_notification_key(std::string_view what)
 
 } // namespace
 
-void publish_certificate_event(db::transaction& tx, const certificate& c, const events::cause& because)
+void publish_certificate_event(
+    db::transaction& tx, const certificate& certificate, const events::cause& because)
 {
-    const auto& p = c.newest.value();
-    for (const auto& course : p.courses) {
-        const certificate_issued e{
-            c.certificate_id, c.template_id, c.code, p.title, c.user_id, course.course_id};
-        if (c.revoked_at)
-            outbox::add(tx, "rewards", certificate_revoked{e, c.is_refunded()}, because);
+    const auto& document = certificate.newest.value();
+    for (const auto& course : document.courses) {
+        const certificate_issued event{certificate.certificate_id, certificate.template_id, certificate.code,
+            document.title, certificate.user_id, course.course_id};
+        if (certificate.revoked_at)
+            outbox::add(tx, "rewards", certificate_revoked{event, certificate.is_refunded()}, because);
         else
-            outbox::add(tx, "rewards", e, because);
+            outbox::add(tx, "rewards", event, because);
     }
 }
 
-void notify_certificate_state(
-    db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked)
+void notify_certificate_state(db::transaction& tx, const certificate_template& definition,
+    const certificate& certificate, bool is_unasked)
 {
     certificate_notification content{"ready", say("Your certificate is ready"),
         say("Congratulations! Your certificate “{title}” is ready to download and share."),
         say("View certificate"), "/certificates"};
-    if (c.state == certificate_state::earned)
-        content = missing_step_notification(d, c.missing.at(0));
-    if (c.revoked_at) {
+    if (certificate.state == certificate_state::earned)
+        content = missing_step_notification(definition, certificate.missing.at(0));
+    if (certificate.revoked_at) {
         content.deduplication_key = unique_notification_key("withdrawn");
         content.heading = say("Your certificate has been revoked");
-        content.text = c.is_refunded()
+        content.text = certificate.is_refunded()
                            ? say("The certificate “{title}” was refunded. Buy it again to restore it.")
                            : say("The school has revoked the certificate “{title}”. Reason: {reason}");
     }
-    notify_certificate_holder(tx, d, c, is_unasked, content);
+    notify_certificate_holder(tx, definition, certificate, is_unasked, content);
 }
 
-void notify_certificate_restored(db::transaction& tx, const certificate_template& d, const certificate& c)
+void notify_certificate_restored(
+    db::transaction& tx, const certificate_template& definition, const certificate& certificate)
 {
-    notify_certificate_holder(tx, d, c, true,
+    notify_certificate_holder(tx, definition, certificate, true,
         {unique_notification_key("restored"), say("Your certificate is valid again"),
             say("Your certificate “{title}” has been restored. Its link is unchanged."),
             say("View certificate"), "/certificates"});

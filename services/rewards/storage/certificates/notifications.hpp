@@ -10,15 +10,17 @@
 
 namespace coursegate::rewards {
 
-// certificate_issued or certificate_revoked, by the state of `c`, which has been signed.
-void publish_certificate_event(db::transaction& tx, const certificate& c, const events::cause& because = {});
+// certificate_issued or certificate_revoked, by the state of `certificate`, which has been signed.
+void publish_certificate_event(
+    db::transaction& tx, const certificate& certificate, const events::cause& because = {});
 
-// Notifies the holder of the state of `c`: "ready" once, each missing thing once, and each revocation. `is_unasked`:
+// Notifies the holder of the state of `certificate`: "ready" once, each missing thing once, and each revocation. `is_unasked`:
 // an act of the staff causes the notification, so its reader can block such notifications.
-void notify_certificate_state(
-    db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked);
+void notify_certificate_state(db::transaction& tx, const certificate_template& definition,
+    const certificate& certificate, bool is_unasked);
 
 // Notifies the holder that a revocation has been undone.
-void notify_certificate_restored(db::transaction& tx, const certificate_template& d, const certificate& c);
+void notify_certificate_restored(
+    db::transaction& tx, const certificate_template& definition, const certificate& certificate);
 
 } // namespace coursegate::rewards

@@ -14,35 +14,35 @@ issuer_profile make_issuer_profile(const std::string& site_url, const std::strin
 }
 
 achievement make_achievement(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& template_id, const certificate_document& p)
+    const base::uuid& template_id, const certificate_document& document)
 {
     using texts::say;
     std::string criteria;
-    for (const auto& c : p.courses)
+    for (const auto& course : document.courses)
+        criteria += translations.text(document.language,
+                        say("Completed all tasks in {n} lesson of the course “{course}”."),
+                        say("Completed all tasks in {n} lessons of the course “{course}”."), course.lessons,
+                        {{"course", course.title}}) +
+                    " ";
+    if (document.exam)
         criteria +=
-            translations.text(p.language, say("Completed all tasks in {n} lesson of the course “{course}”."),
-                say("Completed all tasks in {n} lessons of the course “{course}”."), c.lessons,
-                {{"course", c.title}}) +
-            " ";
-    if (p.exam)
-        criteria +=
-            translations.text(p.language, say("Passed the exam “{exam}” (passing score: {percent}%)."),
-                {{"exam", p.exam->title}, {"percent", std::to_string(p.exam->pass_percent)}});
+            translations.text(document.language, say("Passed the exam “{exam}” (passing score: {percent}%)."),
+                {{"exam", document.exam->title}, {"percent", std::to_string(document.exam->pass_percent)}});
     if (criteria.ends_with(' '))
         criteria.pop_back();
-    return {site_url + std::string(achievement_path_prefix) + base::to_string(template_id), p.title,
-        translations.text(p.language, say("Certificate “{title}”, issued by “{school}”."),
-            {{"title", p.title}, {"school", p.school}}),
+    return {site_url + std::string(achievement_path_prefix) + base::to_string(template_id), document.title,
+        translations.text(document.language, say("Certificate “{title}”, issued by “{school}”."),
+            {{"title", document.title}, {"school", document.school}}),
         criteria};
 }
 
 credential make_credential(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& template_id, const base::uuid& credential_id, const certificate_document& p)
+    const base::uuid& template_id, const base::uuid& credential_id, const certificate_document& document)
 {
     return {std::string(credential_id_prefix) + base::to_string(credential_id),
-        make_issuer_profile(site_url, p.school), p.date, site_url + std::string(revocations_path),
-        site_url + certificate_path(p.code) + "#holder", p.name,
-        make_achievement(translations, site_url, template_id, p)};
+        make_issuer_profile(site_url, document.school), document.date,
+        site_url + std::string(revocations_path), site_url + certificate_path(document.code) + "#holder",
+        document.name, make_achievement(translations, site_url, template_id, document)};
 }
 
 nlohmann::ordered_json badge_json(const issuer_profile& issuer)
@@ -51,29 +51,31 @@ nlohmann::ordered_json badge_json(const issuer_profile& issuer)
         {"url", issuer.url}};
 }
 
-nlohmann::ordered_json badge_json(const achievement& a)
+nlohmann::ordered_json badge_json(const achievement& badge)
 {
-    return {{"id", a.id}, {"type", nlohmann::ordered_json::array({"Achievement"})},
-        {"achievementType", "Course"}, {"name", a.name}, {"description", a.description},
-        {"criteria", {{"narrative", a.criteria}}}};
+    return {{"id", badge.id}, {"type", nlohmann::ordered_json::array({"Achievement"})},
+        {"achievementType", "Course"}, {"name", badge.name}, {"description", badge.description},
+        {"criteria", {{"narrative", badge.criteria}}}};
 }
 
-std::string jwt_payload(const credential& c)
+std::string jwt_payload(const credential& credential)
 {
-    const auto seconds = std::chrono::floor<std::chrono::seconds>(c.valid_from);
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(credential.valid_from);
     const auto with_fraction = base::to_iso8601(seconds);
-    const nlohmann::ordered_json name{{"type", "IdentityObject"}, {"identityHash", c.holder_name},
+    const nlohmann::ordered_json name{{"type", "IdentityObject"}, {"identityHash", credential.holder_name},
         {"identityType", "ext:name"}, {"hashed", false}};
-    const nlohmann::ordered_json subject{{"id", c.holder_id},
+    const nlohmann::ordered_json subject{{"id", credential.holder_id},
         {"type", nlohmann::ordered_json::array({"AchievementSubject"})},
-        {"identifier", nlohmann::ordered_json::array({name})}, {"achievement", badge_json(c.achieved)}};
-    const nlohmann::ordered_json out{{"@context", open_badges_context_urls()}, {"id", c.id},
+        {"identifier", nlohmann::ordered_json::array({name})},
+        {"achievement", badge_json(credential.achieved)}};
+    const nlohmann::ordered_json out{{"@context", open_badges_context_urls()}, {"id", credential.id},
         {"type", nlohmann::ordered_json::array({"VerifiableCredential", "OpenBadgeCredential"})},
-        {"issuer", badge_json(c.issuer)},
-        {"validFrom", with_fraction.substr(0, with_fraction.find('.')) + "Z"}, {"name", c.achieved.name},
-        {"credentialStatus", {{"id", c.revocations}, {"type", "1EdTechRevocationList"}}},
-        {"credentialSubject", subject}, {"iss", c.issuer.id}, {"jti", c.id},
-        {"nbf", seconds.time_since_epoch().count()}, {"sub", c.holder_id}};
+        {"issuer", badge_json(credential.issuer)},
+        {"validFrom", with_fraction.substr(0, with_fraction.find('.')) + "Z"},
+        {"name", credential.achieved.name},
+        {"credentialStatus", {{"id", credential.revocations}, {"type", "1EdTechRevocationList"}}},
+        {"credentialSubject", subject}, {"iss", credential.issuer.id}, {"jti", credential.id},
+        {"nbf", seconds.time_since_epoch().count()}, {"sub", credential.holder_id}};
     return out.dump();
 }
 

@@ -52,14 +52,14 @@ struct credential
 issuer_profile make_issuer_profile(const std::string& site_url, const std::string& school);
 // In the document's language. Says what the template required, and nothing about the holder.
 achievement make_achievement(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& template_id, const certificate_document& p);
+    const base::uuid& template_id, const certificate_document& document);
 credential make_credential(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& template_id, const base::uuid& credential_id, const certificate_document& p);
+    const base::uuid& template_id, const base::uuid& credential_id, const certificate_document& document);
 
 nlohmann::ordered_json badge_json(const issuer_profile& issuer);
-nlohmann::ordered_json badge_json(const achievement& a);
+nlohmann::ordered_json badge_json(const achievement& badge);
 // The credential with the claims of a JWT beside its members, as compact JSON.
-std::string jwt_payload(const credential& c);
+std::string jwt_payload(const credential& credential);
 
 // The `@context` of all these documents.
 nlohmann::ordered_json open_badges_context_urls();

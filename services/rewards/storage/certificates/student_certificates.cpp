@@ -33,19 +33,19 @@ constexpr db::statement select_signature_png{
 own_certificates load_own_certificates(db::transaction& tx, const base::uuid& user_id)
 {
     own_certificates out{list_user_certificates(tx, user_id), {}};
-    std::erase_if(out.held, [](const certificate& c) { return !c.newest; });
+    std::erase_if(out.held, [](const certificate& certificate) { return !certificate.newest; });
     for (const auto& row : tx.exec(select_pending_certificates, user_id)) {
-        pending_certificate p{find_template(tx, db::get<base::uuid>(row, "template_id")).value()};
-        const auto facts = load_candidate(tx, p.for_template, user_id);
-        p.courses = facts.courses;
-        p.missing = missing_requirements(p.for_template, facts);
-        p.code = db::get_optional<std::string>(row, "code");
-        if (p.for_template.is_sold)
-            p.shop_path = find_best_product_for_item(tx, p.for_template.template_id).shop_path();
+        pending_certificate pending{find_template(tx, db::get<base::uuid>(row, "template_id")).value()};
+        const auto facts = load_candidate(tx, pending.for_template, user_id);
+        pending.courses = facts.courses;
+        pending.missing = missing_requirements(pending.for_template, facts);
+        pending.code = db::get_optional<std::string>(row, "code");
+        if (pending.for_template.is_sold)
+            pending.shop_path = find_best_product_for_item(tx, pending.for_template.template_id).shop_path();
         if (facts.was_revoked)
-            out.revoked_titles.push_back(p.for_template.title);
+            out.revoked_titles.push_back(pending.for_template.title);
         if (!facts.is_excluded)
-            out.prospects.push_back(std::move(p));
+            out.prospects.push_back(std::move(pending));
     }
     return out;
 }

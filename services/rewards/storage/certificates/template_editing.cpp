@@ -79,38 +79,41 @@ site::request_error template_conflict_error(const char* field, std::string_view 
     return out;
 }
 
-bool can_view_template(const site::staff_rights& rights, const certificate_template& d)
+bool can_view_template(const site::staff_rights& rights, const certificate_template& definition)
 {
-    return std::ranges::all_of(d.courses, [&](auto id) { return rights.can_view(id); });
+    return std::ranges::all_of(definition.courses, [&](auto id) { return rights.can_view(id); });
 }
 
 void audit_template(db::transaction& tx, const site::actor& by, std::string_view what,
-    const certificate_template& d, const nlohmann::json& before, const nlohmann::json& after)
+    const certificate_template& definition, const nlohmann::json& before, const nlohmann::json& after)
 {
     site::write_audit(tx, "rewards", by, what,
-        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" +
-            base::to_string(d.template_id),
+        "course/" + std::to_string(definition.courses.front()) + "/certificate_template/" +
+            base::to_string(definition.template_id),
         before, after);
 }
 
-nlohmann::json template_content_json(const certificate_template& d)
+nlohmann::json template_content_json(const certificate_template& definition)
 {
-    return {{"courses", d.courses}, {"exam_id", site::json_of(d.exam_id)}, {"language", d.language},
-        {"title", d.title}, {"text", d.text}, {"signer", d.signer}, {"signer_role", d.signer_role},
-        {"is_sold", d.is_sold}};
+    return {{"courses", definition.courses}, {"exam_id", site::json_of(definition.exam_id)},
+        {"language", definition.language}, {"title", definition.title}, {"text", definition.text},
+        {"signer", definition.signer}, {"signer_role", definition.signer_role},
+        {"is_sold", definition.is_sold}};
 }
 
-void validate_template_courses(db::transaction& tx, const site::staff_rights& rights, certificate_template& d)
+void validate_template_courses(
+    db::transaction& tx, const site::staff_rights& rights, certificate_template& definition)
 {
-    std::ranges::sort(d.courses);
-    d.courses.erase(std::unique(d.courses.begin(), d.courses.end()), d.courses.end());
-    if (d.courses.empty() || d.courses.size() > max_courses_per_template)
+    std::ranges::sort(definition.courses);
+    definition.courses.erase(
+        std::unique(definition.courses.begin(), definition.courses.end()), definition.courses.end());
+    if (definition.courses.empty() || definition.courses.size() > max_courses_per_template)
         throw site::invalid(
             "courses", input::error_message{std::string(texts::say("Select 1 to {max} courses.")),
                            {{"max", std::to_string(max_courses_per_template)}}});
-    for (const auto id : d.courses)
+    for (const auto id : definition.courses)
         site::require_can_edit(rights, id, "courses");
-    if (site::course_titles(tx, d.courses).size() != d.courses.size())
+    if (site::course_titles(tx, definition.courses).size() != definition.courses.size())
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "One of these courses is not connected here.", "courses");
 }
@@ -158,12 +161,13 @@ void authorize_free_template(db::transaction& tx, const site::visitor& who,
 
 } // namespace
 
-nlohmann::json template_json(const certificate_template& d)
+nlohmann::json template_json(const certificate_template& definition)
 {
-    auto out = template_content_json(d);
-    out.update({{"template_id", base::to_string(d.template_id)}, {"has_signature", d.signature.has_value()},
-        {"is_enabled", d.is_enabled}, {"since", site::json_of(d.since)},
-        {"notifies_past_graduates", d.notifies_past_graduates}});
+    auto out = template_content_json(definition);
+    out.update({{"template_id", base::to_string(definition.template_id)},
+        {"has_signature", definition.signature.has_value()}, {"is_enabled", definition.is_enabled},
+        {"since", site::json_of(definition.since)},
+        {"notifies_past_graduates", definition.notifies_past_graduates}});
     return out;
 }
 
@@ -171,7 +175,8 @@ std::vector<certificate_template> list_visible_templates(
     db::transaction& tx, const site::staff_rights& rights)
 {
     auto out = list_templates(tx);
-    std::erase_if(out, [&](const certificate_template& d) { return !can_view_template(rights, d); });
+    std::erase_if(
+        out, [&](const certificate_template& definition) { return !can_view_template(rights, definition); });
     return out;
 }
 
@@ -198,44 +203,45 @@ certificate_template lock_own_template(
     return std::move(*found);
 }
 
-std::string default_certificate_title(db::transaction& tx, const certificate_template& d)
+std::string default_certificate_title(db::transaction& tx, const certificate_template& definition)
 {
     std::string out;
-    for (const auto& course : site::course_titles(tx, d.courses))
+    for (const auto& course : site::course_titles(tx, definition.courses))
         out += (out.empty() ? "" : ", ") + course.title;
     return out;
 }
 
-std::string default_certificate_text(const texts::catalogue& translations, const certificate_template& d)
+std::string default_certificate_text(
+    const texts::catalogue& translations, const certificate_template& definition)
 {
-    return translations.text(d.language,
-        d.courses.size() > 1 ? texts::say("has successfully completed the courses")
-                             : texts::say("has successfully completed"),
+    return translations.text(definition.language,
+        definition.courses.size() > 1 ? texts::say("has successfully completed the courses")
+                                      : texts::say("has successfully completed"),
         {});
 }
 
 certificate_template validate_template(db::transaction& tx, const texts::catalogue& translations,
     const site::staff_rights& rights, certificate_template wanted)
 {
-    auto d = std::move(wanted);
-    validate_template_courses(tx, rights, d);
-    if (d.exam_id) {
-        const auto found = find_exam(tx, *d.exam_id);
-        if (!found || std::ranges::find(d.courses, found->course_id) == d.courses.end())
+    auto definition = std::move(wanted);
+    validate_template_courses(tx, rights, definition);
+    if (definition.exam_id) {
+        const auto found = find_exam(tx, *definition.exam_id);
+        if (!found || std::ranges::find(definition.courses, found->course_id) == definition.courses.end())
             throw site::invalid("exam_id",
                 input::error_message{
                     std::string(texts::say("The exam must belong to one of the selected courses.")), {}});
     }
-    d.language = site::validate_locale(d.language, "language");
-    d.title = site::validate_line(d.title, "title", 200);
-    if (d.title.empty())
-        d.title = site::validate_line(default_certificate_title(tx, d), "title", 200);
-    d.text = site::validate_line(d.text, "text", 100);
-    if (d.text.empty())
-        d.text = default_certificate_text(translations, d);
-    d.signer = site::validate_line(d.signer, "signer", 100);
-    d.signer_role = site::validate_line(d.signer_role, "signer_role", 100);
-    return d;
+    definition.language = site::validate_locale(definition.language, "language");
+    definition.title = site::validate_line(definition.title, "title", 200);
+    if (definition.title.empty())
+        definition.title = site::validate_line(default_certificate_title(tx, definition), "title", 200);
+    definition.text = site::validate_line(definition.text, "text", 100);
+    if (definition.text.empty())
+        definition.text = default_certificate_text(translations, definition);
+    definition.signer = site::validate_line(definition.signer, "signer", 100);
+    definition.signer_role = site::validate_line(definition.signer_role, "signer_role", 100);
+    return definition;
 }
 
 bool may_issue_new_certificates(

@@ -22,7 +22,7 @@ namespace coursegate::rewards {
 inline constexpr std::size_t max_courses_per_template = 10;
 
 // The template as the API and the audit log show it.
-nlohmann::json template_json(const certificate_template& d);
+nlohmann::json template_json(const certificate_template& definition);
 
 // The templates whose courses `permissions` sees all, the oldest first.
 std::vector<certificate_template> list_visible_templates(
@@ -37,20 +37,21 @@ certificate_template lock_own_template(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id);
 
 // What an empty title and an empty text stand for: the courses' titles, and "has successfully completed".
-std::string default_certificate_title(db::transaction& tx, const certificate_template& d);
-std::string default_certificate_text(const texts::catalogue& translations, const certificate_template& d);
+std::string default_certificate_title(db::transaction& tx, const certificate_template& definition);
+std::string default_certificate_text(
+    const texts::catalogue& translations, const certificate_template& definition);
 
-// Returns `pending` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
+// Returns `wanted` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
 // for a course that `permissions` can't change, for an exam of another course, and for a bad text.
 certificate_template validate_template(db::transaction& tx, const texts::catalogue& translations,
     const site::staff_rights& rights, certificate_template wanted);
 
-// True if saving `pending` over `saved` may give certificates to people who have none: `pending` is enabled, and `saved`
+// True if saving `wanted` over `saved` may give certificates to people who have none: `wanted` is enabled, and `saved`
 // is missing, is disabled, or requires something else.
 bool may_issue_new_certificates(
     const std::optional<certificate_template>& saved, const certificate_template& wanted);
 
-// Creates or changes the template, and enables or disables it as `is_enabled` says. `pending` comes from validate_template();
+// Creates or changes the template, and enables or disables it as `is_enabled` says. `wanted` comes from validate_template();
 // its `signature` and `since` are ignored, and `notifies_past_graduates` counts only where may_issue_new_certificates(). Returns
 // what is stored. Throws site::request_error: as find_own_template(), limit_reached, and conflict naming "courses" if
 // somebody who is not the author of all of them changes the courses of a template that is in use.

@@ -28,15 +28,15 @@ constexpr db::statement update_template_on{"rewards.update_template_on", R"(
 constexpr db::statement update_template_off{"rewards.update_template_off",
     "update rewards.certificate_templates set is_enabled = false where template_id = $1 and is_enabled returning *"};
 
-void audit_template_toggle(db::transaction& tx, const site::actor& by, const certificate_template& d)
+void audit_template_toggle(db::transaction& tx, const site::actor& by, const certificate_template& definition)
 {
     site::write_audit(tx, "rewards", by,
-        d.is_enabled ? "certificate_template.enable" : "certificate_template.disable",
-        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" +
-            base::to_string(d.template_id),
-        {{"title", d.title}, {"is_enabled", !d.is_enabled}},
-        {{"title", d.title}, {"is_enabled", d.is_enabled},
-            {"notifies_past_graduates", d.notifies_past_graduates}});
+        definition.is_enabled ? "certificate_template.enable" : "certificate_template.disable",
+        "course/" + std::to_string(definition.courses.front()) + "/certificate_template/" +
+            base::to_string(definition.template_id),
+        {{"title", definition.title}, {"is_enabled", !definition.is_enabled}},
+        {{"title", definition.title}, {"is_enabled", definition.is_enabled},
+            {"notifies_past_graduates", definition.notifies_past_graduates}});
 }
 
 } // namespace
@@ -54,10 +54,10 @@ std::vector<certificate_template> list_templates(db::transaction& tx)
 void enable_template(
     db::transaction& tx, const site::actor& by, const base::uuid& template_id, bool notifies_past_graduates)
 {
-    if (const auto d = db::read_first<certificate_template>(
+    if (const auto definition = db::read_first<certificate_template>(
             tx.exec(update_template_on, template_id, notifies_past_graduates)))
     {
-        audit_template_toggle(tx, by, *d);
+        audit_template_toggle(tx, by, *definition);
         enqueue_template_candidates(tx, template_id);
     }
 }

@@ -72,11 +72,11 @@ site::request_error exam_conflict_error(
 
 } // namespace
 
-void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& e,
+void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& exam,
     const nlohmann::json& before, const nlohmann::json& after)
 {
     site::write_audit(tx, "rewards", by, what,
-        "course/" + std::to_string(e.course_id) + "/exam/" + base::to_string(e.exam_id), before, after);
+        "course/" + std::to_string(exam.course_id) + "/exam/" + base::to_string(exam.exam_id), before, after);
 }
 
 exam load_viewable_exam(db::transaction& tx, const site::staff_rights& rights, const base::uuid& exam_id)
@@ -117,27 +117,27 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
     return desired;
 }
 
-void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& e)
+void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& exam)
 {
-    if (!tx.exec(select_exam_products, e.exam_id).empty())
-        site::require_free_access(who, e.course_id, "attempt_count");
+    if (!tx.exec(select_exam_products, exam.exam_id).empty())
+        site::require_free_access(who, exam.course_id, "attempt_count");
 }
 
-void update_exam_settings(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e, const exam& desired)
+void update_exam_settings(db::transaction& tx, const site::actor& by, const site::visitor& who,
+    const exam& stored, const exam& desired)
 {
-    if (desired.attempt_count > e.attempt_count)
-        authorize_free_attempts(tx, who, e);
-    tx.exec(update_exam, e.exam_id, desired.title, desired.questions_per_attempt, desired.minutes,
+    if (desired.attempt_count > stored.attempt_count)
+        authorize_free_attempts(tx, who, stored);
+    tx.exec(update_exam, stored.exam_id, desired.title, desired.questions_per_attempt, desired.minutes,
         desired.pass_percent, desired.attempt_count, desired.retake_wait_minutes);
-    if (const auto before = site::json_of(e), after = site::json_of(desired); before != after)
-        audit_exam(tx, by, "exam.change", e, before, after);
+    if (const auto before = site::json_of(stored), after = site::json_of(desired); before != after)
+        audit_exam(tx, by, "exam.change", stored, before, after);
 }
 
-void delete_exam(db::transaction& tx, const site::actor& by, const exam& e)
+void delete_exam(db::transaction& tx, const site::actor& by, const exam& exam)
 {
-    tx.exec(lock_exam_to_delete, e.exam_id);
-    const auto use = tx.exec(select_exam_use, e.exam_id);
+    tx.exec(lock_exam_to_delete, exam.exam_id);
+    const auto use = tx.exec(select_exam_use, exam.exam_id);
     if (db::get<bool>(use[0], "is_required"))
         throw exam_conflict_error("exam_in_use",
             error_message(
@@ -146,74 +146,77 @@ void delete_exam(db::transaction& tx, const site::actor& by, const exam& e)
     if (db::get<bool>(use[0], "is_sat"))
         throw exam_conflict_error(
             "exam_in_use", error_message(say("Someone is taking this exam right now.")), "id");
-    tx.exec(delete_one_exam, e.exam_id);
-    audit_exam(tx, by, "exam.delete", e, site::json_of(e), nullptr);
+    tx.exec(delete_one_exam, exam.exam_id);
+    audit_exam(tx, by, "exam.delete", exam, site::json_of(exam), nullptr);
 }
 
-question find_question(db::transaction& tx, const exam& e, const base::uuid& question_id)
+question find_question(db::transaction& tx, const exam& exam, const base::uuid& question_id)
 {
-    for (auto& q : list_questions(tx, e.exam_id))
+    for (auto& q : list_questions(tx, exam.exam_id))
         if (q.question_id == question_id)
             return std::move(q);
     throw site::not_found("Question not found.", "question");
 }
 
 int import_question_drafts(
-    db::transaction& tx, const site::actor& by, const exam& e, std::vector<question_draft>& drafts)
+    db::transaction& tx, const site::actor& by, const exam& exam, std::vector<question_draft>& drafts)
 {
-    mark_duplicates(drafts, list_questions(tx, e.exam_id));
+    mark_duplicates(drafts, list_questions(tx, exam.exam_id));
     auto added = nlohmann::json::array();
-    for (auto& d : drafts)
-        if (d.is_new()) {
-            d.parsed.question_id = base::new_uuid();
-            added.push_back(question_to_json(d.parsed));
+    for (auto& draft : drafts)
+        if (draft.is_new()) {
+            draft.parsed.question_id = base::new_uuid();
+            added.push_back(question_to_json(draft.parsed));
         }
     if (!added.empty()) {
-        tx.exec(insert_questions, e.exam_id, added.dump());
-        audit_exam(tx, by, "exam.add_questions", e, nullptr, {{"questions", added.size()}});
+        tx.exec(insert_questions, exam.exam_id, added.dump());
+        audit_exam(tx, by, "exam.add_questions", exam, nullptr, {{"questions", added.size()}});
     }
     return static_cast<int>(added.size());
 }
 
-question save_question(db::transaction& tx, const site::actor& by, const exam& e, question q)
+question save_question(db::transaction& tx, const site::actor& by, const exam& exam, question submitted)
 {
-    if (auto error = validate_question(q); !error.message.empty())
+    if (auto error = validate_question(submitted); !error.message.empty())
         throw site::invalid(error.field, error.message);
-    validate_exam_lesson(tx, e, q.lesson_id);
-    const bool is_new = q.question_id.is_nil();
-    std::vector<question_draft> one{question_draft{q}};
-    if (is_new && std::cmp_greater_equal(e.question_count, max_questions))
+    validate_exam_lesson(tx, exam, submitted.lesson_id);
+    const bool is_new = submitted.question_id.is_nil();
+    std::vector<question_draft> one{question_draft{submitted}};
+    if (is_new && std::cmp_greater_equal(exam.question_count, max_questions))
         throw site::limit_reached(
             "text", error_message(say("An exam can have up to {max} questions."), max_questions));
     if (is_new)
-        import_question_drafts(tx, by, e, one);
+        import_question_drafts(tx, by, exam, one);
     else {
-        auto others = list_questions(tx, e.exam_id);
-        std::erase_if(others, [&](const question& other) { return other.question_id == q.question_id; });
+        auto others = list_questions(tx, exam.exam_id);
+        std::erase_if(
+            others, [&](const question& other) { return other.question_id == submitted.question_id; });
         mark_duplicates(one, others);
-        one[0].parsed.step_id = find_question(tx, e, q.question_id).step_id;
+        one[0].parsed.step_id = find_question(tx, exam, submitted.question_id).step_id;
     }
     if (!one[0].is_new())
         throw exam_conflict_error(
             site::slug::duplicate, error_message(say("This question is already in the exam.")), "text");
-    if (!is_new && tx.exec(update_question, q.question_id, q.kind, q.text, options_to_json(q.options).dump(),
-                         q.order, q.is_case_sensitive, q.lesson_id)
+    if (!is_new && tx.exec(update_question, submitted.question_id, submitted.kind, submitted.text,
+                         options_to_json(submitted.options).dump(), submitted.order,
+                         submitted.is_case_sensitive, submitted.lesson_id)
                            .affected_rows() > 0)
-        audit_exam(tx, by, "exam.change_question", e, nlohmann::json::object(),
-            {{"question_id", site::json_of(q.question_id)}});
+        audit_exam(tx, by, "exam.change_question", exam, nlohmann::json::object(),
+            {{"question_id", site::json_of(submitted.question_id)}});
     return one[0].parsed;
 }
 
-void delete_question(db::transaction& tx, const site::actor& by, const exam& e, const base::uuid& question_id)
+void delete_question(
+    db::transaction& tx, const site::actor& by, const exam& exam, const base::uuid& question_id)
 {
-    find_question(tx, e, question_id);
-    if (e.question_count == 1 && db::get<bool>(tx.exec(select_exam_use, e.exam_id)[0], "is_required"))
+    find_question(tx, exam, question_id);
+    if (exam.question_count == 1 && db::get<bool>(tx.exec(select_exam_use, exam.exam_id)[0], "is_required"))
         throw exam_conflict_error("exam_in_use",
             error_message(say(
                 "This is the last question of an exam that a certificate requires. Add another one first.")),
             "question");
     tx.exec(delete_one_question, question_id);
-    audit_exam(tx, by, "exam.delete_question", e, {{"question_id", site::json_of(question_id)}}, nullptr);
+    audit_exam(tx, by, "exam.delete_question", exam, {{"question_id", site::json_of(question_id)}}, nullptr);
 }
 
 } // namespace coursegate::rewards

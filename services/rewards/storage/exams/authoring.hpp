@@ -46,27 +46,27 @@ exam lock_editable_exam(db::transaction& tx, const site::staff_rights& rights, c
 // The caller has checked the permission for the course. course_not_found, limit_reached.
 exam create_exam(db::transaction& tx, const site::actor& by, exam desired);
 // Takes the title and the settings from `desired`.
-void update_exam_settings(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e, const exam& desired);
+void update_exam_settings(db::transaction& tx, const site::actor& by, const site::visitor& who,
+    const exam& stored, const exam& desired);
 // Requires `free_access` if a product has attempts at the exam. A withdrawn product counts, because it can return.
-void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& e);
+void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& exam);
 // With its questions and results. exam_in_use while a certificate requires the exam, or somebody is taking it.
-void delete_exam(db::transaction& tx, const site::actor& by, const exam& e);
+void delete_exam(db::transaction& tx, const site::actor& by, const exam& exam);
 
-question find_question(db::transaction& tx, const exam& e, const base::uuid& question_id); // not_found
+question find_question(db::transaction& tx, const exam& exam, const base::uuid& question_id); // not_found
 
 // Compares the drafts with the exam, stores the new ones and gives them their ids. Returns how many.
 int import_question_drafts(
-    db::transaction& tx, const site::actor& by, const exam& e, std::vector<question_draft>& drafts);
+    db::transaction& tx, const site::actor& by, const exam& exam, std::vector<question_draft>& drafts);
 // Adds the question if its id is nil, and else replaces the one with this id. Returns it as it is stored.
 // invalid_value naming "text" or "options", duplicate, not_found.
-question save_question(db::transaction& tx, const site::actor& by, const exam& e, question q);
+question save_question(db::transaction& tx, const site::actor& by, const exam& exam, question submitted);
 // exam_in_use for the last question of an exam that a certificate requires: nobody could earn that any more.
 void delete_question(
-    db::transaction& tx, const site::actor& by, const exam& e, const base::uuid& question_id);
+    db::transaction& tx, const site::actor& by, const exam& exam, const base::uuid& question_id);
 
-// Writes a row about `e` into the audit log of its course.
-void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& e,
+// Writes a row about `exam` into the audit log of its course.
+void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& exam,
     const nlohmann::json& before, const nlohmann::json& after);
 
 } // namespace coursegate::rewards

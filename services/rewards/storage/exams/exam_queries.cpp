@@ -49,14 +49,15 @@ std::vector<question> list_questions(db::transaction& tx, const base::uuid& exam
     return out;
 }
 
-std::vector<exam_lesson> list_exam_lessons(db::transaction& tx, const exam& e)
+std::vector<exam_lesson> list_exam_lessons(db::transaction& tx, const exam& exam)
 {
-    return db::read_all<exam_lesson>(tx.exec(select_exam_lessons, e.course_id));
+    return db::read_all<exam_lesson>(tx.exec(select_exam_lessons, exam.course_id));
 }
 
-void validate_exam_lesson(db::transaction& tx, const exam& e, std::optional<std::int64_t> lesson_id)
+void validate_exam_lesson(db::transaction& tx, const exam& exam, std::optional<std::int64_t> lesson_id)
 {
-    if (lesson_id && std::ranges::count(list_exam_lessons(tx, e), *lesson_id, &exam_lesson::lesson_id) == 0)
+    if (lesson_id &&
+        std::ranges::count(list_exam_lessons(tx, exam), *lesson_id, &exam_lesson::lesson_id) == 0)
         throw site::invalid(
             "lesson_id", error_message(texts::say("Select a lesson from the course of this exam.")));
 }

@@ -36,9 +36,9 @@ struct exam_lesson
 BOOST_DESCRIBE_STRUCT(exam_lesson, (), (lesson_id, title))
 
 // The lessons of the exam's course, in order.
-std::vector<exam_lesson> list_exam_lessons(db::transaction& tx, const exam& e);
+std::vector<exam_lesson> list_exam_lessons(db::transaction& tx, const exam& exam);
 
 // Throws request_error naming "lesson_id" if a lesson is given that is not one of these.
-void validate_exam_lesson(db::transaction& tx, const exam& e, std::optional<std::int64_t> lesson_id);
+void validate_exam_lesson(db::transaction& tx, const exam& exam, std::optional<std::int64_t> lesson_id);
 
 } // namespace coursegate::rewards

@@ -7,10 +7,10 @@ namespace coursegate::rewards {
 nlohmann::json options_to_json(const std::vector<option>& options)
 {
     auto out = nlohmann::json::array();
-    for (const auto& o : options) {
-        out.push_back({{"text", o.text}, {"is_correct", o.is_correct}});
-        if (!o.tolerance.empty())
-            out.back()["tolerance"] = o.tolerance;
+    for (const auto& option : options) {
+        out.push_back({{"text", option.text}, {"is_correct", option.is_correct}});
+        if (!option.tolerance.empty())
+            out.back()["tolerance"] = option.tolerance;
     }
     return out;
 }
@@ -23,19 +23,19 @@ std::vector<option> options_from_json(const nlohmann::json& stored)
     return out;
 }
 
-nlohmann::json question_to_json(const question& q)
+nlohmann::json question_to_json(const question& question)
 {
-    return {{"question_id", base::to_string(q.question_id)}, {"kind", base::name_of(q.kind)},
-        {"text", q.text}, {"options", options_to_json(q.options)}, {"option_order", base::name_of(q.order)},
-        {"is_case_sensitive", q.is_case_sensitive},
-        {"lesson_id", q.lesson_id ? nlohmann::json(*q.lesson_id) : nlohmann::json()},
-        {"step_id", q.step_id ? nlohmann::json(*q.step_id) : nlohmann::json()}};
+    return {{"question_id", base::to_string(question.question_id)}, {"kind", base::name_of(question.kind)},
+        {"text", question.text}, {"options", options_to_json(question.options)},
+        {"option_order", base::name_of(question.order)}, {"is_case_sensitive", question.is_case_sensitive},
+        {"lesson_id", question.lesson_id ? nlohmann::json(*question.lesson_id) : nlohmann::json()},
+        {"step_id", question.step_id ? nlohmann::json(*question.step_id) : nlohmann::json()}};
 }
 
-nlohmann::json json_of(const question& q)
+nlohmann::json json_of(const question& question)
 {
-    auto out = question_to_json(q);
-    out["kind"] = base::api_name_of(q.kind);
+    auto out = question_to_json(question);
+    out["kind"] = base::api_name_of(question.kind);
     return out;
 }
 

@@ -113,27 +113,27 @@ std::vector<student_exam_result> list_exam_results(
         tx.exec(select_exam_takers, exam_id, only.search, skip, limit, only.user_id));
 }
 
-int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e,
-    const base::uuid& user_id)
+int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who,
+    const exam& exam, const base::uuid& user_id)
 {
-    authorize_free_attempts(tx, who, e);
+    authorize_free_attempts(tx, who, exam);
     const auto given =
-        db::get_first<int>(tx.exec(upsert_granted_attempt, e.exam_id, user_id), "attempt_count");
+        db::get_first<int>(tx.exec(upsert_granted_attempt, exam.exam_id, user_id), "attempt_count");
     if (!given)
         throw site::not_found("This student has not taken the exam.", "user");
     if (*given > max_granted_attempts)
         throw site::limit_reached("user",
             error_message(say("A student can be granted up to {max} attempts."), max_granted_attempts));
-    const auto id = base::to_string(e.exam_id);
-    events::notification_requested notification(events::sender::course(e.course_id), user_id,
+    const auto id = base::to_string(exam.exam_id);
+    events::notification_requested notification(events::sender::course(exam.course_id), user_id,
         "exam/" + id + "/try/" + std::to_string(*given), say("You have an extra exam attempt"),
-        say("The author has given you one more attempt at the exam “{exam}”."), {{"exam", e.title}});
+        say("The author has given you one more attempt at the exam “{exam}”."), {{"exam", exam.title}});
     notification.topic = "certificates";
     notification.set_link("/exams/" + id, say("Go to exam"));
-    notification.course_id = e.course_id;
+    notification.course_id = exam.course_id;
     outbox::add(tx, "rewards", notification, site::cause_of(by));
-    audit_exam(tx, by, "exam.grant_attempt", e, nullptr, {{"user_id", base::to_string(user_id)}});
-    return db::get<int>(tx.exec(select_attempts_after_grant, e.exam_id, user_id)[0], "attempt_count");
+    audit_exam(tx, by, "exam.grant_attempt", exam, nullptr, {{"user_id", base::to_string(user_id)}});
+    return db::get<int>(tx.exec(select_attempts_after_grant, exam.exam_id, user_id)[0], "attempt_count");
 }
 
 void merge_granted_attempts(db::transaction& tx, const base::uuid& from, const base::uuid& to)

@@ -61,8 +61,8 @@ std::vector<student_exam_result> list_exam_results(
 // Gives a taker one more attempt, ends the pause, and notifies them. Returns the attempts that are left. One
 // transaction with the notification and the audit row. Throws request_error: not_found for somebody who has not taken
 // the exam, limit_reached.
-int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e,
-    const base::uuid& user_id);
+int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who,
+    const exam& exam, const base::uuid& user_id);
 
 // On an account merge the granted attempts add up; on account deletion they are removed.
 void merge_granted_attempts(db::transaction& tx, const base::uuid& from, const base::uuid& to);

@@ -50,31 +50,31 @@ importable_steps load_fetched_steps(db::transaction& tx, std::int64_t course_id)
 
 } // namespace
 
-importable_steps load_importable_steps(db::transaction& tx, const exam& e)
+importable_steps load_importable_steps(db::transaction& tx, const exam& exam)
 {
-    auto out = load_fetched_steps(tx, e.course_id);
-    mark_duplicates(out.drafts, list_questions(tx, e.exam_id));
+    auto out = load_fetched_steps(tx, exam.course_id);
+    mark_duplicates(out.drafts, list_questions(tx, exam.exam_id));
     return out;
 }
 
-void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& e)
+void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& exam)
 {
     events::questions_requested wanted;
-    wanted.course_id = e.course_id;
+    wanted.course_id = exam.course_id;
     wanted.request_id = base::new_uuid();
-    if (tx.exec(upsert_step_request, e.course_id, wanted.request_id).affected_rows() == 0)
+    if (tx.exec(upsert_step_request, exam.course_id, wanted.request_id).affected_rows() == 0)
         return;
     outbox::add(tx, "rewards", wanted, site::cause_of(by));
-    audit_exam(tx, by, "exam.request_questions", e, nullptr, nlohmann::json::object());
+    audit_exam(tx, by, "exam.request_questions", exam, nullptr, nlohmann::json::object());
 }
 
-int import_steps(db::transaction& tx, const site::actor& by, const exam& e,
+int import_steps(db::transaction& tx, const site::actor& by, const exam& exam,
     const std::optional<std::set<std::int64_t>>& step_ids)
 {
-    auto drafts = load_fetched_steps(tx, e.course_id).drafts;
-    std::erase_if(
-        drafts, [&](const question_draft& d) { return step_ids && !step_ids->contains(*d.parsed.step_id); });
-    return import_question_drafts(tx, by, e, drafts);
+    auto drafts = load_fetched_steps(tx, exam.course_id).drafts;
+    std::erase_if(drafts,
+        [&](const question_draft& draft) { return step_ids && !step_ids->contains(*draft.parsed.step_id); });
+    return import_question_drafts(tx, by, exam, drafts);
 }
 
 } // namespace coursegate::rewards

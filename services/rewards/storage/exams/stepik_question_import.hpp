@@ -64,15 +64,15 @@ struct importable_steps
 };
 
 // The caller has called load_editable_exam().
-importable_steps load_importable_steps(db::transaction& tx, const exam& e);
+importable_steps load_importable_steps(db::transaction& tx, const exam& exam);
 
 // Publishes questions_requested, unless the course's last request is still in progress or a few seconds old. A crash
 // before COMMIT leaves nothing. After COMMIT the outbox has the event; two minutes without a response are `failed`,
 // and the author may ask again.
-void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& e);
+void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& exam);
 
 // Adds the offered steps with these ids (nullopt: all), as far as they are new. Returns how many.
-int import_steps(db::transaction& tx, const site::actor& by, const exam& e,
+int import_steps(db::transaction& tx, const site::actor& by, const exam& exam,
     const std::optional<std::set<std::int64_t>>& step_ids);
 
 } // namespace coursegate::rewards

@@ -43,55 +43,58 @@ std::string stepik_number(const nlohmann::json& object, const char* name)
 }
 
 // An option is right or wrong in every sample, so showing all of them matters only where they speak of each other.
-bool depends_on_sample(const question& q, const nlohmann::json& sample_size)
+bool depends_on_sample(const question& question, const nlohmann::json& sample_size)
 {
-    return sample_size.is_number() && sample_size.get<double>() < static_cast<double>(q.options.size()) &&
-           q.order != option_order::shuffled && (q.order != option_order::fixed || q.has_alternatives());
+    return sample_size.is_number() &&
+           sample_size.get<double>() < static_cast<double>(question.options.size()) &&
+           question.order != option_order::shuffled &&
+           (question.order != option_order::fixed || question.has_alternatives());
 }
 
-void parse_choice_step(question_draft& d, const nlohmann::json& source, html_rules rules)
+void parse_choice_step(question_draft& draft, const nlohmann::json& source, html_rules rules)
 {
     const bool is_several = json_member_or_null(source, "is_multiple_choice") == true;
     const bool is_html = json_member_or_null(source, "is_html_enabled") != false;
-    d.parsed.kind = is_several ? question_kind::several : question_kind::one;
+    draft.parsed.kind = is_several ? question_kind::several : question_kind::one;
     for (const auto& o : json_member_or_null(source, "options")) {
         const bool is_correct = json_member_or_null(o, "is_correct") == true;
         const auto text = json_member_text(o, "text");
-        d.parsed.options.push_back({is_html ? html_to_text(text, d.error, rules) : text, is_correct});
+        draft.parsed.options.push_back({is_html ? html_to_text(text, draft.error, rules) : text, is_correct});
         if (!is_html)
-            d.reject(find_unsupported_content(text));
+            draft.reject(find_unsupported_content(text));
     }
-    keep_option_references(d);
-    if (depends_on_sample(d.parsed, json_member_or_null(source, "sample_size")))
-        d.reject(error_message(say(
+    keep_option_references(draft);
+    if (depends_on_sample(draft.parsed, json_member_or_null(source, "sample_size")))
+        draft.reject(error_message(say(
             "Stepik shows only some of these options, and they refer to each other. An exam would show them all.")));
     // Of several correct options of a single choice, Stepik shows each student one. Those that are referred to stay.
-    if (bool has_right = false; !is_several && d.parsed.order == option_order::shuffled)
-        std::erase_if(d.parsed.options,
-            [&](const option& o) { return o.is_correct && std::exchange(has_right, true); });
-    if (json_member_or_null(source, "preserve_order") == true && d.parsed.order == option_order::shuffled)
-        d.parsed.order = option_order::fixed;
+    if (bool has_right = false; !is_several && draft.parsed.order == option_order::shuffled)
+        std::erase_if(draft.parsed.options,
+            [&](const option& option) { return option.is_correct && std::exchange(has_right, true); });
+    if (json_member_or_null(source, "preserve_order") == true && draft.parsed.order == option_order::shuffled)
+        draft.parsed.order = option_order::fixed;
     if (json_member_or_null(source, "is_always_correct") == true)
-        d.error = error_message(say("This is a survey: every answer counts as correct."));
+        draft.error = error_message(say("This is a survey: every answer counts as correct."));
 }
 
-void parse_string_step(question_draft& d, const nlohmann::json& source)
+void parse_string_step(question_draft& draft, const nlohmann::json& source)
 {
-    d.parsed.kind = question_kind::text;
-    d.parsed.options = {{json_member_text(source, "pattern"), true}};
-    d.parsed.is_case_sensitive = json_member_or_null(source, "case_sensitive") == true;
+    draft.parsed.kind = question_kind::text;
+    draft.parsed.options = {{json_member_text(source, "pattern"), true}};
+    draft.parsed.is_case_sensitive = json_member_or_null(source, "case_sensitive") == true;
     // Every such step has a sample of a checker, which is commented out.
     const auto code = json_member_text(source, "code");
     const bool has_checker = std::ranges::any_of(split(code, "\n"), [](std::string_view line) {
         return !base::trimmed(line).empty() && !base::trimmed(line).starts_with('#');
     });
     if (has_checker)
-        d.error = error_message(say("A script grades this answer on Stepik. Exams can only compare text."));
+        draft.error =
+            error_message(say("A script grades this answer on Stepik. Exams can only compare text."));
     else if (json_member_or_null(source, "is_text_disabled") == true)
-        d.error = error_message(say("This step is answered with a file. Exams can only compare text."));
+        draft.error = error_message(say("This step is answered with a file. Exams can only compare text."));
     else if (json_member_or_null(source, "use_re") == true ||
              json_member_or_null(source, "match_substring") == true)
-        d.error = error_message(
+        draft.error = error_message(
             say("A regular expression or partial match grades this answer on Stepik. Exams require a full "
                 "match."));
 }

@@ -93,11 +93,12 @@ planner_input load_planner_input(db::transaction& tx, const bot& app, std::int64
     return out;
 }
 
-backtest backtest_rule(db::transaction& tx, const bot& app, const planner_input& s, const rule& r)
+backtest backtest_rule(db::transaction& tx, const bot& app, const planner_input& planning, const rule& rule)
 {
     auto history = list_catalog_changes(tx, app, std::nullopt, std::nullopt);
     std::ranges::reverse(history);
-    return run_backtest(r, s.occasions, history, s.snapshot.max_stars_per_day, s.snapshot.now);
+    return run_backtest(
+        rule, planning.occasions, history, planning.snapshot.max_stars_per_day, planning.snapshot.now);
 }
 
 } // namespace coursegate::rewards::gifts

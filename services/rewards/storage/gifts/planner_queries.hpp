@@ -13,6 +13,6 @@ namespace coursegate::rewards::gifts {
 planner_input load_planner_input(db::transaction& tx, const bot& app, std::int64_t max_stars_per_day);
 
 // What the rule would have bought in the 30 days before the snapshot.
-backtest backtest_rule(db::transaction& tx, const bot& app, const planner_input& s, const rule& r);
+backtest backtest_rule(db::transaction& tx, const bot& app, const planner_input& planning, const rule& rule);
 
 } // namespace coursegate::rewards::gifts

@@ -57,45 +57,45 @@ constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
     returning rule_id, state, reason, true as was_asked)"};
 
-std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& app, const rule& r, const occasion& o,
-    const gift& g, purchase_state state)
+std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& app, const rule& rule,
+    const occasion& occasion, const gift& gift, purchase_state state)
 {
-    const auto rule_id = r.rule_id.is_nil() ? std::nullopt : std::optional(r.rule_id);
-    const auto new_gift_id = o.user_id ? std::nullopt : std::optional(o.id);
+    const auto rule_id = rule.rule_id.is_nil() ? std::nullopt : std::optional(rule.rule_id);
+    const auto new_gift_id = occasion.user_id ? std::nullopt : std::optional(occasion.id);
     return db::get_first<base::uuid>(
-        tx.exec(insert_purchase, base::new_uuid(), app.name, rule_id, o.user_id, o.courses, new_gift_id, o.at,
-            r.channel, g.gift_id, g.emoji, g.stars, state),
+        tx.exec(insert_purchase, base::new_uuid(), app.name, rule_id, occasion.user_id, occasion.courses,
+            new_gift_id, occasion.at, rule.channel, gift.gift_id, gift.emoji, gift.stars, state),
         "purchase_id");
 }
 
 // Locks the bot, and returns its planner input with only the approval's rule and the selected occasions.
 planner_input load_input_for_approval(
-    db::transaction& tx, const bot& app, std::int64_t max_stars_per_day, const approval& a)
+    db::transaction& tx, const bot& app, std::int64_t max_stars_per_day, const approval& approved)
 {
-    if (a.selections.empty() || a.selections.size() > max_selections)
+    if (approved.selections.empty() || approved.selections.size() > max_selections)
         throw site::invalid(
             "gifts", input::error_message{std::string(texts::say("Select 1 to {max} recipients.")),
                          {{"max", std::to_string(max_selections)}}});
     lock_bot(tx, app);
-    auto s = load_planner_input(tx, app, max_stars_per_day);
-    std::erase_if(s.rules, [&a](const rule& r) { return r.rule_id != a.rule_id; });
-    if (!a.rule_id) {
-        s.rules.push_back(manual_gift_rule(s.snapshot));
-        s.rules[0].text = site::validate_line(a.text, "text", max_text_length);
+    auto planning = load_planner_input(tx, app, max_stars_per_day);
+    std::erase_if(planning.rules, [&approved](const rule& rule) { return rule.rule_id != approved.rule_id; });
+    if (!approved.rule_id) {
+        planning.rules.push_back(manual_gift_rule(planning.snapshot));
+        planning.rules[0].text = site::validate_line(approved.text, "text", max_text_length);
     }
-    if (s.rules.empty())
+    if (planning.rules.empty())
         throw site::not_found("Rule not found.", "rule_id");
-    for (const auto& w : a.selections) {
-        const auto found = std::ranges::find(s.occasions, w.occasion_id, &occasion::id);
-        if (found == s.occasions.end() || found->kind() != s.rules[0].occasion)
+    for (const auto& selection : approved.selections) {
+        const auto found = std::ranges::find(planning.occasions, selection.occasion_id, &occasion::id);
+        if (found == planning.occasions.end() || found->kind() != planning.rules[0].occasion)
             throw site::invalid("gifts",
                 input::error_message{std::string(
                     texts::say("The list of gift recipients has changed. Review it and try again."))});
-        found->approved_gift = gift{w.gift_id, "", w.stars};
+        found->approved_gift = gift{selection.gift_id, "", selection.stars};
     }
-    std::erase_if(s.occasions, [](const occasion& o) { return !o.approved_gift; });
+    std::erase_if(planning.occasions, [](const occasion& occasion) { return !occasion.approved_gift; });
     wake_worker(tx);
-    return s;
+    return planning;
 }
 
 site::request_error skip_reason_to_error(const reason& why)
@@ -117,49 +117,55 @@ std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_righ
 }
 
 std::optional<base::uuid> request_gift_purchase(
-    db::transaction& tx, const bot& app, const rule& r, const occasion& o, const gift& g)
+    db::transaction& tx, const bot& app, const rule& rule, const occasion& occasion, const gift& gift)
 {
-    const auto purchase_id = add_purchase(tx, app, r, o, g, purchase_state::requested);
+    const auto purchase_id = add_purchase(tx, app, rule, occasion, gift, purchase_state::requested);
     if (!purchase_id)
         return std::nullopt;
-    const events::gift_requested e{*purchase_id, app.name, r.channel ? std::nullopt : o.user_id, r.channel,
-        g.gift_id, g.stars, r.text.empty() ? std::nullopt : std::optional(r.text)};
+    const events::gift_requested e{*purchase_id, app.name, rule.channel ? std::nullopt : occasion.user_id,
+        rule.channel, gift.gift_id, gift.stars, rule.text.empty() ? std::nullopt : std::optional(rule.text)};
     outbox::add(tx, "rewards", e);
     return purchase_id;
 }
 
 std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& app,
-    std::int64_t max_stars_per_day, const approval& a)
+    std::int64_t max_stars_per_day, const approval& approved)
 {
-    const auto s = load_input_for_approval(tx, app, max_stars_per_day, a);
+    const auto planning = load_input_for_approval(tx, app, max_stars_per_day, approved);
     std::vector<base::uuid> out;
     std::int64_t stars = 0;
-    for (const auto& d : plan_gifts(s.snapshot, s.spent, s.rules, s.occasions).decisions) {
-        if (d.skip_reason)
-            throw skip_reason_to_error(*d.skip_reason);
-        if (const auto purchase_id =
-                request_gift_purchase(tx, app, s.rules[0], s.occasions[d.occasion], d.chosen_gift.value()))
+    for (const auto& decision :
+        plan_gifts(planning.snapshot, planning.spent, planning.rules, planning.occasions).decisions)
+    {
+        if (decision.skip_reason)
+            throw skip_reason_to_error(*decision.skip_reason);
+        if (const auto purchase_id = request_gift_purchase(tx, app, planning.rules[0],
+                planning.occasions[decision.occasion], decision.chosen_gift.value()))
         {
             out.push_back(*purchase_id);
-            stars += d.chosen_gift->stars;
+            stars += decision.chosen_gift->stars;
         }
     }
     if (!out.empty())
         site::write_audit(tx, "rewards", by, "gift.send", bot_audit_target(app), nullptr,
-            {{"purchases", site::json_of(out)}, {"stars", stars}, {"rule_id", site::json_of(a.rule_id)}});
+            {{"purchases", site::json_of(out)}, {"stars", stars},
+                {"rule_id", site::json_of(approved.rule_id)}});
     return out;
 }
 
-std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& a)
+std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& approved)
 {
-    const auto s = load_input_for_approval(tx, app, 0, a);
-    std::int64_t n = 0;
-    for (const auto& d : plan_gifts(s.snapshot, s.spent, s.rules, s.occasions).decisions)
-        if (add_purchase(tx, app, s.rules[0], s.occasions[d.occasion], {}, purchase_state::skipped))
-            ++n;
-    if (n > 0)
-        site::write_audit(tx, "rewards", by, "gift.skip", bot_audit_target(app), nullptr, {{"occasions", n}});
-    return n;
+    const auto planning = load_input_for_approval(tx, app, 0, approved);
+    std::int64_t skipped_count = 0;
+    for (const auto& decision :
+        plan_gifts(planning.snapshot, planning.spent, planning.rules, planning.occasions).decisions)
+        if (add_purchase(tx, app, planning.rules[0], planning.occasions[decision.occasion], {},
+                purchase_state::skipped))
+            ++skipped_count;
+    if (skipped_count > 0)
+        site::write_audit(
+            tx, "rewards", by, "gift.skip", bot_audit_target(app), nullptr, {{"occasions", skipped_count}});
+    return skipped_count;
 }
 
 std::vector<purchase_outcome> record_purchase_outcomes(db::transaction& tx, const bot& app)

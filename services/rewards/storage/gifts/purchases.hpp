@@ -60,7 +60,7 @@ std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_righ
 // Asks telegram-bot for a gift that plan_gifts() has decided on. Returns nullopt if another bot has just served the
 // occasion.
 std::optional<base::uuid> request_gift_purchase(
-    db::transaction& tx, const bot& app, const rule& r, const occasion& o, const gift& g);
+    db::transaction& tx, const bot& app, const rule& rule, const occasion& occasion, const gift& gift);
 
 // What an author agrees to: for this occasion this gift, at the price that the author saw.
 struct gift_selection
@@ -82,11 +82,11 @@ struct approval
 // more. Returns the purchases' ids. Throws request_error naming "gifts": outdated with the reason's sentence, or
 // invalid_value; not_found naming "rule_id".
 std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& app,
-    std::int64_t max_stars_per_day, const approval& a);
+    std::int64_t max_stars_per_day, const approval& approved);
 
 // Closes the selected occasions without a gift. Returns how many were open. Throws as send_gifts() does, but no
 // conflict.
-std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& a);
+std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& approved);
 
 // A purchase whose state has changed.
 struct purchase_outcome

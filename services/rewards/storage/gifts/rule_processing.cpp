@@ -70,15 +70,15 @@ void stop_rule(db::transaction& tx, const bot& app, const base::uuid& rule_id, c
 
 void stop_failing_rules(db::transaction& tx, const bot& app)
 {
-    for (const auto& o : record_purchase_outcomes(tx, app)) {
-        if (!o.rule_id || !o.was_asked || o.state == purchase_state::done)
+    for (const auto& outcome : record_purchase_outcomes(tx, app)) {
+        if (!outcome.rule_id || !outcome.was_asked || outcome.state == purchase_state::done)
             continue;
         const auto code =
-            o.state == purchase_state::unknown || o.reason == "unknown"
+            outcome.state == purchase_state::unknown || outcome.reason == "unknown"
                 ? "unknown"
-                : db::get_first<std::string>(tx.exec(select_third_refusal, *o.rule_id), "reason");
+                : db::get_first<std::string>(tx.exec(select_third_refusal, *outcome.rule_id), "reason");
         if (code)
-            stop_rule(tx, app, *o.rule_id, *code);
+            stop_rule(tx, app, *outcome.rule_id, *code);
     }
     for (const auto& r : list_rules(tx, app))
         if (!r.requires_approval && !r.stop_reason && !may_spend_stars(tx, r.author_id.value(), app))
@@ -87,29 +87,30 @@ void stop_failing_rules(db::transaction& tx, const bot& app)
 
 void notify_new_gifts(db::transaction& tx, const bot& app)
 {
-    for (const auto& g : record_catalog_changes(tx, app))
+    for (const auto& gift : record_catalog_changes(tx, app))
         for (const auto& user_id : list_catalog_watchers(tx, app))
             if (may_spend_stars(tx, user_id, app))
-                notify_bot_manager(tx, app, user_id, "new/" + g.gift_id, say("New Telegram gift available"),
+                notify_bot_manager(tx, app, user_id, "new/" + gift.gift_id,
+                    say("New Telegram gift available"),
                     {say("The bot @{bot} can now send {gift} for {stars} ⭐."),
-                        {{"gift", g.emoji}, {"stars", std::to_string(g.stars)}}},
+                        {{"gift", gift.emoji}, {"stars", std::to_string(gift.stars)}}},
                     "/admin/gifts?bot=" + app.name);
 }
 
 // Once for each time that the Stars fall below the mark.
-void notify_low_balance(db::transaction& tx, const bot& app, const planner_input& s)
+void notify_low_balance(db::transaction& tx, const bot& app, const planner_input& planning)
 {
-    for (const auto& r : s.rules) {
-        const auto left = spendable_stars(s.snapshot, s.spent, r);
-        const auto cheapest = cheapest_matching_gift(r, s.snapshot.catalog);
-        if (!left || !cheapest || !r.author_id || r.stop_reason)
+    for (const auto& rule : planning.rules) {
+        const auto left = spendable_stars(planning.snapshot, planning.spent, rule);
+        const auto cheapest = cheapest_matching_gift(rule, planning.snapshot.catalog);
+        if (!left || !cheapest || !rule.author_id || rule.stop_reason)
             continue;
         // Open purchases may be counted twice for a moment, so they neither begin nor end the warning.
         const bool is_low = *left < low_balance_gift_count * cheapest->stars;
-        if (s.spent.pending_stars() > 0 || tx.exec(update_low_balance, r.rule_id, is_low).empty() ||
-            !is_low || !may_spend_stars(tx, *r.author_id, app))
+        if (planning.spent.pending_stars() > 0 || tx.exec(update_low_balance, rule.rule_id, is_low).empty() ||
+            !is_low || !may_spend_stars(tx, *rule.author_id, app))
             continue;
-        notify_bot_manager(tx, app, *r.author_id, "low/" + base::to_iso8601(s.snapshot.now),
+        notify_bot_manager(tx, app, *rule.author_id, "low/" + base::to_iso8601(planning.snapshot.now),
             say("@{bot} is running low on Stars"),
             {say("Your gift rule has {allowed} ⭐ left to spend, and a gift costs {needed} ⭐."),
                 {{"allowed", std::to_string(*left)}, {"needed", std::to_string(cheapest->stars)}}},
@@ -139,28 +140,28 @@ void invite_students_to_bot(
     }
 }
 
-void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input& s)
+void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input& planning)
 {
     const auto in_progress = db::column<base::uuid>(tx.exec(select_busy_rules, app.name), "rule_id");
     std::set<base::uuid> busy(in_progress.begin(), in_progress.end());
     std::map<base::uuid, std::int64_t> strangers;
     std::vector<std::int64_t> pending_certificate_gift_prices, pending_new_gift_prices;
     std::optional<base::time_point> approval_pending_since;
-    const dry_run run(s);
-    for (const auto& d : run.decisions) {
-        const auto& r = run.rules[d.rule];
-        const auto& o = s.occasions[d.occasion];
-        if (d.skip_reason) {
-            if (!r.requires_approval && d.skip_reason->code == "no_chat_with_bot")
-                strangers.emplace(o.user_id.value(), o.courses.at(0));
+    const dry_run run(planning);
+    for (const auto& decision : run.decisions) {
+        const auto& rule = run.rules[decision.rule];
+        const auto& occasion = planning.occasions[decision.occasion];
+        if (decision.skip_reason) {
+            if (!rule.requires_approval && decision.skip_reason->code == "no_chat_with_bot")
+                strangers.emplace(occasion.user_id.value(), occasion.courses.at(0));
         }
-        else if (r.requires_approval) {
-            (o.user_id ? pending_certificate_gift_prices : pending_new_gift_prices)
-                .push_back(d.chosen_gift.value().stars);
-            approval_pending_since = std::min(o.at, approval_pending_since.value_or(o.at));
+        else if (rule.requires_approval) {
+            (occasion.user_id ? pending_certificate_gift_prices : pending_new_gift_prices)
+                .push_back(decision.chosen_gift.value().stars);
+            approval_pending_since = std::min(occasion.at, approval_pending_since.value_or(occasion.at));
         }
-        else if (busy.insert(r.rule_id).second)
-            request_gift_purchase(tx, app, r, o, d.chosen_gift.value());
+        else if (busy.insert(rule.rule_id).second)
+            request_gift_purchase(tx, app, rule, occasion, decision.chosen_gift.value());
     }
     invite_students_to_bot(tx, app, strangers);
     tx.exec(update_waiting, app.name, app.courses, pending_certificate_gift_prices, pending_new_gift_prices,

@@ -83,56 +83,59 @@ std::vector<rule> list_rules(db::transaction& tx, const bot& app)
 std::pair<bot, rule> load_own_rule(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& rule_id)
 {
-    if (const auto r = find_rule(tx, rule_id))
+    if (const auto found = find_rule(tx, rule_id))
         for (const auto& b : list_own_bots(tx, rights))
-            if (b.name == r->bot)
-                return {b, *r};
+            if (b.name == found->bot)
+                return {b, *found};
     throw site::not_found("Rule not found.", "id");
 }
 
-rule validate_rule(rule r, const bot& app)
+rule validate_rule(rule rule, const bot& app)
 {
-    r.bot = app.name;
-    site::validate_one_of(r.occasion, "occasion", {on_certificate, on_new_gift});
-    if (r.course_id && std::ranges::count(app.courses, *r.course_id) == 0)
+    rule.bot = app.name;
+    site::validate_one_of(rule.occasion, "occasion", {on_certificate, on_new_gift});
+    if (rule.course_id && std::ranges::count(app.courses, *rule.course_id) == 0)
         throw invalid_field_error("course_id", say("This bot is not connected to that course."));
-    if (r.gift_id)
-        r.gift_id = site::validate_key(*r.gift_id, "gift_id", 32);
-    if (r.gift_id && (!r.max_price_stars || r.min_price_stars != r.max_price_stars))
+    if (rule.gift_id)
+        rule.gift_id = site::validate_key(*rule.gift_id, "gift_id", 32);
+    if (rule.gift_id && (!rule.max_price_stars || rule.min_price_stars != rule.max_price_stars))
         throw site::invalid("max_price_stars",
             "If gift_id is set, min_price_stars and max_price_stars must both equal the gift price.");
-    for (const auto& [from, to, field] : {std::tuple(r.min_price_stars, r.max_price_stars, "max_price_stars"),
-             std::tuple(r.min_supply, r.max_supply, "max_supply")})
+    for (const auto& [from, to, field] :
+        {std::tuple(rule.min_price_stars, rule.max_price_stars, "max_price_stars"),
+            std::tuple(rule.min_supply, rule.max_supply, "max_supply")})
         if (from && to && *to < *from)
             throw invalid_field_error(field, say("The maximum cannot be less than the minimum."));
-    if (r.channel)
-        r.channel = normalize_channel_name(*r.channel);
-    if (r.occasion == on_new_gift) {
-        if (!r.channel)
+    if (rule.channel)
+        rule.channel = normalize_channel_name(*rule.channel);
+    if (rule.occasion == on_new_gift) {
+        if (!rule.channel)
             throw invalid_field_error(
                 "channel", say("A rule for newly released gifts requires a recipient channel."));
-        if (r.gift_id)
+        if (rule.gift_id)
             throw invalid_field_error("gift_id",
                 say("Future gifts are not in the catalog yet. Use the price and supply filters instead."));
-        r.course_id.reset();
+        rule.course_id.reset();
     }
-    r.text = site::validate_line(r.text, "text", max_text_length);
-    return r;
+    rule.text = site::validate_line(rule.text, "text", max_text_length);
+    return rule;
 }
 
-rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& r)
+rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& gift_rule)
 {
-    if (r.rule_id.is_nil())
+    if (gift_rule.rule_id.is_nil())
         throw site::invalid("id", "The ID must not be all zeros.");
     lock_bot(tx, app);
-    const auto before = find_rule(tx, r.rule_id);
+    const auto before = find_rule(tx, gift_rule.rule_id);
     if (!before && std::ssize(list_rules(tx, app)) >= max_rules)
         throw site::limit_reached(
             "bot", {std::string(say("A bot can have up to {max} rules. Delete one first.")),
                        {{"max", std::to_string(max_rules)}}});
-    const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, app.name, r.occasion, r.course_id,
-        r.gift_id, r.min_price_stars, r.max_price_stars, r.min_supply, r.max_supply, r.channel, r.text,
-        r.max_stars_per_day, r.max_gifts_per_person, r.max_total_stars, r.author_id));
+    const auto saved = db::read_first<rule>(
+        tx.exec(upsert_rule, gift_rule.rule_id, app.name, gift_rule.occasion, gift_rule.course_id,
+            gift_rule.gift_id, gift_rule.min_price_stars, gift_rule.max_price_stars, gift_rule.min_supply,
+            gift_rule.max_supply, gift_rule.channel, gift_rule.text, gift_rule.max_stars_per_day,
+            gift_rule.max_gifts_per_person, gift_rule.max_total_stars, gift_rule.author_id));
     if (!saved)
         throw site::not_found("Rule not found.", "id");
     site::write_audit(tx, "rewards", by, "gift.rule_save", bot_audit_target(app), site::json_of(before),
@@ -160,12 +163,12 @@ void set_requires_approval(
     wake_worker(tx);
 }
 
-void delete_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& r)
+void delete_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& rule)
 {
     lock_bot(tx, app);
-    tx.exec(remove_rule, r.rule_id);
+    tx.exec(remove_rule, rule.rule_id);
     site::write_audit(
-        tx, "rewards", by, "gift.rule_delete", bot_audit_target(app), site::json_of(r), nullptr);
+        tx, "rewards", by, "gift.rule_delete", bot_audit_target(app), site::json_of(rule), nullptr);
     wake_worker(tx);
 }
 

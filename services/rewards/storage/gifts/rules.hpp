@@ -22,18 +22,18 @@ std::pair<bot, rule> load_own_rule(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& rule_id);
 
 // Returns the rule normalized. Throws request_error (invalid_value) naming the invalid member.
-rule validate_rule(rule r, const bot& app);
+rule validate_rule(rule rule, const bot& app);
 
 // Adds or changes a validated rule. A saved rule requires approval and is not stopped. Throws request_error:
 // limit_reached, or not_found if another bot has a rule with this id.
-rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& r);
+rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& gift_rule);
 
 // Resumes the rule, with or without approval. `seen.version` is the version that `seen.author_id` looked at. Throws
 // request_error (invalid_value) if the rule has changed since, or would be automatic without limits.
 void set_requires_approval(
     db::transaction& tx, const site::actor& by, const bot& app, const rule& seen, bool requires_approval);
 
-void delete_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& r);
+void delete_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& rule);
 
 // A bot that later takes the name of a bot that is gone must not spend by the old rules.
 void delete_orphaned_rules(db::transaction& tx);

@@ -85,12 +85,12 @@ leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::act
 std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<student_rank> out;
-    for (const auto& r : tx.exec(select_own_points, user_id)) {
-        student_rank one{db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title"),
-            db::get<int>(r, "points"), db::get<int>(r, "month_points"), db::get<bool>(r, "is_hidden")};
-        one.medals = db::get<std::vector<std::string>>(r, "medals");
+    for (const auto& row : tx.exec(select_own_points, user_id)) {
+        student_rank one{db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title"),
+            db::get<int>(row, "points"), db::get<int>(row, "month_points"), db::get<bool>(row, "is_hidden")};
+        one.medals = db::get<std::vector<std::string>>(row, "medals");
         one.nearby_ranks = db::read_all<leaderboard_row>(
-            tx.exec(select_nearby_ranks, one.course_id, db::get<std::int64_t>(r, "stepik_user_id")));
+            tx.exec(select_nearby_ranks, one.course_id, db::get<std::int64_t>(row, "stepik_user_id")));
         for (const auto& line : one.nearby_ranks)
             if (line.is_me)
                 one.rank = line.rank;
