@@ -1,4 +1,9 @@
 // A student's status in an exam: previous attempts, and whether a new one may start.
+//
+// A student may start after completing the courses of an enabled template that requires the exam, if they have not
+// passed, have an attempt left, and are past the waiting period. One Stepik account gets the free attempts once,
+// whichever accounts link it. Staff with the `course` permission can preview the exam at any time, which does not
+// count.
 #pragma once
 
 #include "domain/attempts/lessons_to_review.hpp"

@@ -1,5 +1,7 @@
 // The content of one version of a certificate. The page, the PDF and the signed credential are all made from it, so
 // they can't differ.
+//
+// The date is the holder's day. The document stores the time zone, so a later move does not change the date.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -1,4 +1,7 @@
 // Decides whether to issue, revoke or restore one student's certificate for one template.
+//
+// A new lesson, the end of access and a course's refund do not revoke a certificate; a refund of its own price does.
+// It can be bought before it is earned.
 #pragma once
 
 #include "domain/certificates/certificate.hpp"

@@ -1,4 +1,6 @@
 // Assesses the quality of a question from its answer statistics.
+//
+// A verdict needs the first answers of at least ten people.
 #pragma once
 
 #include "domain/exams/question.hpp"

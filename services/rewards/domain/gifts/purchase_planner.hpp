@@ -1,5 +1,9 @@
 // The planner decides which gifts are bought, and why the others are not. It is pure: purchases, the dry run on a
 // page, the backtest and "why not?" all call plan_gifts().
+//
+// A gift is for a person and the finished courses, so a reissued certificate or a merged account brings no second
+// one. Nothing is bought while the balance is unknown. No bot spends more than GIFTS_MAX_STARS_PER_DAY in any 24
+// hours.
 #pragma once
 
 #include "domain/gifts/rule.hpp"

@@ -1,4 +1,7 @@
 // Renders a certificate as a PDF, as HTML and as an image, in the certificate's language.
+//
+// PDFs are deterministic, so they are not stored. The layout exists in Cairo and in certificate_document.css; change
+// both.
 #pragma once
 
 #include "domain/certificates/document_content.hpp"

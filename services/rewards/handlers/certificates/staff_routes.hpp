@@ -1,4 +1,10 @@
 // The staff's pages and API of templates and certificates.
+//
+// The form shows how many certificates would be issued by enabling the template or changing its courses or exam. If
+// that number has grown when the form is submitted, nothing is saved and the new number is shown. API clients use
+// `dry_run`.
+//
+// The preview uses a real student's name only for staff who may view students. Its PDF is marked as a sample.
 #pragma once
 
 #include "handlers/context.hpp"

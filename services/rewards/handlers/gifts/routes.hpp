@@ -1,4 +1,6 @@
 // The route tables of gifts, a file for each.
+//
+// An API key with the scope `gifts` may send gifts, but only a recent sign-in makes a rule automatic.
 #pragma once
 
 #include "handlers/context.hpp"

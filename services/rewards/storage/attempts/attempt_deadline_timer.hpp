@@ -1,4 +1,8 @@
 // The exam timer: extends open attempts after an outage, and submits those whose time has expired.
+//
+// It uses the database's clock, with a grace period of five seconds. A gap of more than three seconds between
+// heartbeats is an outage. web-gateway counts as down while it has no database connection. No time is given back for
+// a gateway that hangs with open connections, a failed proxy or the student's network.
 #pragma once
 
 #include "coursegate/async/task.hpp"

@@ -1,5 +1,8 @@
 // Taking an exam: rewards.exam_attempts and rewards.answers as a student changes them. Each function is a part of one
 // transaction, so a crash before COMMIT leaves nothing, and each may be called again after a lost response.
+//
+// An attempt keeps its questions as they were drawn and shuffled. A student has at most one open attempt per exam.
+// Only those who have passed see which questions they missed, because others could pass by elimination.
 #pragma once
 
 #include "domain/attempts/student_exam_status.hpp"

@@ -1,4 +1,7 @@
 // Loads the data that domain/certificates/requirements.hpp evaluates. The template need not be saved or enabled.
+//
+// One Stepik account earns one certificate per template, whichever accounts link it. If the wrong account got it,
+// staff revoke it, and the next sweep issues it to the right one.
 #pragma once
 
 #include "domain/certificates/issuance_decision.hpp"

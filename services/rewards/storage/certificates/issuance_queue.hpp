@@ -1,5 +1,7 @@
 // The issuance queue (table `issuance_queue`): people whose certificate may have to change. A row only names the person; the
 // worker reads the facts. So a duplicate or late event changes nothing, and the sweep makes up for a lost one.
+//
+// To keep the bot's queue short, past graduates who are notified get ten certificates a second.
 #pragma once
 
 #include "storage/certificates/signing_context.hpp"

@@ -1,6 +1,9 @@
 // A certificate as an Open Badges 3.0 credential: the payload of its JWS.
 //
 // Validators reject a member that no JSON-LD context defines, so the credential has no members of our own.
+//
+// The revocation list is public, and the URLs of pages there would reveal the holders' names. So a credential's id is
+// a UUID.
 #pragma once
 
 #include "domain/certificates/document_content.hpp"

@@ -1,4 +1,6 @@
 // The school's signing keys. Anybody with a key can issue in the school's name, so the private half is encrypted.
+//
+// A revocation list cannot name what a thief signs, so a stolen key is no longer served. Other old keys stay.
 #pragma once
 
 #include "domain/certificates/rsa_key.hpp"

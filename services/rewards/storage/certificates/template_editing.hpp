@@ -1,6 +1,9 @@
 // Saves and deletes templates for the staff. A template needs permission in all of its courses.
 //
 // Each change locks the template, writes the audit log, and changes nothing when it is repeated.
+//
+// A team member could otherwise move a template, with its holders, to a course of their own. So once it is in use,
+// only the author of all its courses can change them.
 #pragma once
 
 #include "domain/certificates/certificate_template.hpp"

@@ -1,4 +1,7 @@
 // Asks stepik-sync for the steps of a course with their correct answers, and reads what it found.
+//
+// Steps are copied, so a change on Stepik does not change an exam. Stepik's `step-sources` has not been called with a
+// real author's keys; its format is taken from public programs.
 #pragma once
 
 #include "domain/exams/exam_settings.hpp"

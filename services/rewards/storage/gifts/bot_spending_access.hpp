@@ -1,4 +1,7 @@
 // The bots that can give gifts, and who may spend their Stars.
+//
+// Telegram keeps one balance per bot, so only admins and the author of all its courses may spend or see it. An
+// automatic rule stops when the bot gets another author's course.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -1,4 +1,7 @@
 // Processes the gift rules of one bot. It reads states, not events, so a lost or duplicate event changes nothing.
+//
+// A student who has not started the bot stays pending, and an automatic rule invites them once to start it. Three
+// failures in a row, or one unknown outcome, stop a rule and notify its author, even in quiet hours.
 #pragma once
 
 #include "storage/gifts/bot_spending_access.hpp"

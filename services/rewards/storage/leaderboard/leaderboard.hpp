@@ -1,4 +1,6 @@
 // Leaderboard storage: the per-course setting, a student's rank, and opting out.
+//
+// The leaderboard ranks this month's points (UTC). Lessons passed before the course was connected belong to no month.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

@@ -3,6 +3,8 @@
 // A row is always recalculated from scratch, so an event that comes twice, late or out of order changes nothing. A
 // crash before COMMIT leaves the old row, and the event comes again. refresh_stale_scores() finds what no event
 // reported.
+//
+// The table may be emptied at any time, because a timer calls refresh_stale_scores() every four seconds.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
