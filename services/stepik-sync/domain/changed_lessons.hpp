@@ -2,6 +2,8 @@
 //
 // Stepik recomputes a row only when its student does something; until then the row lists the old steps. A
 // step that the structure lacks counts as deleted if the lesson was read after the row listed the step.
+//
+// After a deletion is detected, the next sweep re-evaluates everyone who has started the lesson.
 #pragma once
 
 #include "domain/lesson_completion.hpp"

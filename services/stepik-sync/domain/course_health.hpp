@@ -1,4 +1,9 @@
 // Turns the facts about a course's connection to Stepik into problems, each with a message for the author.
+//
+// A student whose last three reads have failed, or whose token is paused, is reported after three minutes
+// (`stepik_incomplete`). So are an unreadable row, an account whose lookup by email fails, and a structure whose last
+// three syncs have failed. An event that has waited three minutes for the broker is `sweeps_late`. So is a running
+// sweep that has exceeded an allowance for its number of pages.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

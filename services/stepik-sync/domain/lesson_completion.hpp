@@ -7,6 +7,10 @@
 //
 // A row may also be older than the lesson, and still list a step that the author has deleted. Then the structure
 // decides: the row must show all current tasks of the lesson as passed.
+//
+// The score is ignored. A step that is in no row of a successful sweep is reported and not required. Nor is a
+// disabled step required. A lesson whose tasks are all disabled cannot be passed, and does not count as a lesson
+// without tasks; if its video needs a pass, the author is asked to enable a task or change the rule.
 #pragma once
 
 #include "domain/grade_row_change.hpp"

@@ -3,6 +3,8 @@
 // A student has left if a full sweep of the gradebook did not list them and a lookup of that student finds no row. The
 // exception is when many or all students are missing at once, because a key that lost its rights looks the same. Then
 // the course's public number of students must have dropped, too.
+//
+// Many means more than five and more than a fifth. The course's page then tells the author.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,7 @@
 // How a sweep of a course's gradebook is cut into pages, and what happens to pages that fail.
+//
+// An empty page ends the sweep, whatever its `has_next` says. A page that fails seven times is skipped and reported
+// (`stepik_incomplete`), and its students are looked up one by one. If many pages fail, the sweep fails instead.
 #pragma once
 
 #include <chrono>

@@ -10,6 +10,10 @@
 // If a page fails, its message is acked and the leader reschedules the page after a backoff, so a night's outage of
 // Stepik makes no dead letters. If the budget gives no permit, the page is postponed. It waits in the database, so
 // that the queue's other messages get through.
+//
+// A gradebook with no students, or with fewer than half of the course's own count, is not trusted. If it has only one
+// page and the course lacks a plan, it counts as a denial. Otherwise it is reported to the author, unless the course
+// is very small (coursegate/stepik/gradebook_visibility.hpp, which the probe uses too).
 #pragma once
 
 #include "clients/stepik_client.hpp"

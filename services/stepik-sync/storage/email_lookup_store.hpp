@@ -2,6 +2,12 @@
 // web-gateway, which owns accounts and links them. Without a match, the lookup is retried with a growing backoff.
 //
 // Claims work as in lookup_store: a crash during the calls to Stepik only repeats them.
+//
+// Stepik's search (`members?search=`) does not say what it matched. So a single result is linked only if three
+// control searches for parts of the address do not find that student, and the student's name contains no address
+// (coursegate/stepik/email_match.hpp). A link thus costs five calls. Otherwise the outcome is `unclear`: the student
+// signs in with Stepik, or staff confirm the match. Staff, and addresses that are part of another address here, are
+// never linked automatically. v_email_lookups lists the accounts with no match or several.
 #pragma once
 
 #include "coursegate/base/enums.hpp"

@@ -1,5 +1,14 @@
 // Saves rows of the gradebook: new students, changed results, passes. Runs in the transaction that also marks the page
 // or completes the request, so that progress and its events exist together or not at all.
+//
+// Nearly all rows are unchanged: their `last_viewed` and the XXH3-128 digest of their raw `results` equal the stored
+// ones. They are not parsed, and cost one statement per page.
+//
+// A pass is backfill, and so no news, if the first sweep finds it. So is any pass in the first row that we read of a
+// student who joined before that sweep ended, or of a former staff member, whichever call reads that row.
+//
+// For a student who returns, restarting `after_days` would punish an accidental click, and counting the absence would
+// unlock everything after a refund. So v_enrollments shows the first `date_joined`, shifted by the time away.
 #pragma once
 
 #include "coursegate/base/result.hpp"

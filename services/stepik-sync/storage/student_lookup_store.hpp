@@ -4,6 +4,13 @@
 //
 // The list is rebuilt in the transaction that ends a successful sweep. A claim keeps other instances away from a row
 // until it expires; a crash during the call to Stepik costs one more call.
+//
+// No page lists staff, so known staff are looked up, and so are the last day's visitors who study in no course here.
+// All other accounts are looked up only after a sweep with skipped pages.
+//
+// Accounts that are not enrolled are retried after 5 minutes, 20 minutes, and so on up to a day, then weekly.
+// Students of another course here are retried after 5 minutes, 20 minutes, then weekly. After three tries, a lookup
+// whose reason is gone is dropped.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
