@@ -1,4 +1,4 @@
--- What box-office adds to web-gateway's contacts (libs/slices/README.md).
+-- What box-office adds to web-gateway's contacts (docs/reference/extension-points.md).
 
 -- Billing lists the buyers. A gift of the staff is accepted by watching, but not by a check-in, which staff can enter.
 create or replace view v_contacts as

@@ -1,4 +1,4 @@
--- What fulfilment adds to web-gateway's contacts (libs/slices/README.md).
+-- What fulfilment adds to web-gateway's contacts (docs/reference/extension-points.md).
 
 -- Billing lists the buyers. Sending homework accepts a package that was a gift.
 create or replace view v_contacts as

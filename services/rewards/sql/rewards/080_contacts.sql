@@ -1,4 +1,4 @@
--- What rewards adds to web-gateway's contacts (libs/slices/README.md).
+-- What rewards adds to web-gateway's contacts (docs/reference/extension-points.md).
 
 -- A gift is read by those who may spend the Stars of its bot.
 create or replace view v_contact_activity as

@@ -1,4 +1,4 @@
-// A row of the audit log as a sentence. libs/site/README.md lists what is taken from the rows of any daemon.
+// A row of the audit log as a sentence. web-framework.md lists what is taken from the rows of any daemon.
 #pragma once
 
 #include "storage/operations/audit_search.hpp"

@@ -1,4 +1,4 @@
-// accounts.v_today: what waits for staff in all slices, and what has happened there (libs/slices/README.md).
+// accounts.v_today: what waits for staff in all slices, and what has happened there (extension-points.md).
 #pragma once
 
 #include "coursegate/base/clock.hpp"
