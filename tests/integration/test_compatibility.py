@@ -157,6 +157,18 @@ def test_additions_pass_and_must_be_frozen_for_a_release(tree):
     assert lint(tree, "--release").returncode == 0
 
 
+def test_the_record_has_only_stable_operations_and_what_they_refer_to(tree):
+    record = (tree / "tests/contract/released/openapi.yaml").read_text()
+    assert set(re.findall(r"x-stability: (\w+)", record)) == {"stable"}
+    assert "operationId: listGuests" in record
+    assert "peak_db" not in record, "only beta operations have this field"
+    referred = set(re.findall(r"#/components/\w+/(\w+)", record))
+    assert referred and referred <= set(re.findall(r"^    (\w+):", record.split("\ninfo:")[0], re.M))
+
+    edit(tree, "services/stage/openapi.yaml", "  peak_db:", "  loudest_db:")
+    assert lint(tree, "--release").returncode == 0
+
+
 def test_a_record_without_a_version_freezes_only_the_database(tree):
     for file in (tree / "tests/contract/released").iterdir():
         if file.name not in ("migrations.sha256", "migration-inputs.json", "sql-signatures.txt"):
