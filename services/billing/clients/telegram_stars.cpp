@@ -2,7 +2,7 @@
 
 #include "clients/receipt_issuer_validation.hpp"
 #include "domain/input_checks.hpp"
-#include "storage/star_charges.hpp"
+#include "storage/stars/star_charges.hpp"
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/texts/catalogue.hpp"

@@ -1,5 +1,5 @@
 // Telegram Stars. The seller's own bot takes and refunds them. Only telegram-bot talks to Telegram, so we
-// send it our requests as events and read the outcomes from its views (storage/star_charges.hpp).
+// send it our requests as events and read the outcomes from its views (storage/stars/star_charges.hpp).
 #pragma once
 
 #include "clients/payment_provider.hpp"

@@ -1,11 +1,11 @@
 // Handlers of the events that billing subscribes to.
 #pragma once
 
-#include "storage/entitlements.hpp"
-#include "storage/guest_orders.hpp"
-#include "storage/listing_product_sync.hpp"
-#include "storage/requested_codes.hpp"
-#include "storage/returned_item_refunds.hpp"
+#include "storage/checkout/guest_orders.hpp"
+#include "storage/listings/listing_product_sync.hpp"
+#include "storage/orders/entitlements.hpp"
+#include "storage/promo_codes/requested_codes.hpp"
+#include "storage/refunds/returned_item_refunds.hpp"
 
 #include "coursegate/db/transact_each.hpp"
 #include "coursegate/events/course_structure_synced.hpp"

@@ -2,7 +2,7 @@
 // after any provider's webhook.
 #pragma once
 
-#include "storage/star_charges.hpp"
+#include "storage/stars/star_charges.hpp"
 
 #include "coursegate/events/stars_paid.hpp"
 #include "coursegate/events/stars_request_completed.hpp"

@@ -3,8 +3,8 @@
 #include "domain/input_checks.hpp"
 #include "domain/renewal_decision.hpp"
 #include "storage/affected_subscriptions.hpp"
-#include "storage/missing_receipts.hpp"
-#include "storage/prepayment_final_receipts.hpp"
+#include "storage/receipts/missing_receipts.hpp"
+#include "storage/receipts/prepayment_final_receipts.hpp"
 #include "storage/renewals.hpp"
 #include "storage/saved_methods.hpp"
 

@@ -3,14 +3,14 @@
 #pragma once
 
 #include "clients/payment_provider.hpp"
-#include "storage/discrepancies.hpp"
-#include "storage/missing_receipts.hpp"
 #include "storage/payments.hpp"
-#include "storage/prepayment_final_receipts.hpp"
-#include "storage/provider_accounts.hpp"
-#include "storage/provider_refunds_and_disputes.hpp"
-#include "storage/refunds.hpp"
+#include "storage/receipts/missing_receipts.hpp"
+#include "storage/receipts/prepayment_final_receipts.hpp"
+#include "storage/refunds/discrepancies.hpp"
+#include "storage/refunds/provider_refunds_and_disputes.hpp"
+#include "storage/refunds/refunds.hpp"
 #include "storage/saved_methods.hpp"
+#include "storage/sellers/provider_accounts.hpp"
 
 #include "coursegate/async/background_loop.hpp"
 #include "coursegate/async/component.hpp"

@@ -2,7 +2,7 @@
 // any sender: the payment worker reads the payment from the provider before it credits anything.
 #include "handlers/context.hpp"
 #include "storage/payments.hpp"
-#include "storage/provider_accounts.hpp"
+#include "storage/sellers/provider_accounts.hpp"
 
 #include "coursegate/site/request_error.hpp"
 

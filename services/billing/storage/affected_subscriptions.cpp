@@ -1,9 +1,9 @@
 #include "storage/affected_subscriptions.hpp"
 #include "domain/input_checks.hpp"
 
-#include "storage/order_sql_helpers.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
 #include "storage/payments.hpp"
-#include "storage/provider_account_rows.hpp"
+#include "storage/sellers/provider_account_rows.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"

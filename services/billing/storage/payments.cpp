@@ -4,10 +4,10 @@
 #include "domain/input_checks.hpp"
 #include "domain/payment_limits.hpp"
 #include "storage/ledger.hpp"
-#include "storage/order_sql_helpers.hpp"
-#include "storage/provider_account_rows.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
 #include "storage/seat_inventory.hpp"
-#include "storage/shop_quotas.hpp"
+#include "storage/sellers/provider_account_rows.hpp"
+#include "storage/sellers/shop_quotas.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"

@@ -104,7 +104,7 @@ std::optional<due_payment> claim_payment(
     db::transaction& tx, const base::keyring& keys, const base::uuid& payment_id);
 
 // Stores the provider's response. If its amount, currency or order differs from ours, nothing is credited and staff
-// get a discrepancy. A success is booked once, and settles its order (storage/orders.hpp).
+// get a discrepancy. A success is booked once, and settles its order (storage/orders/orders.hpp).
 void record_provider_response(db::transaction& tx, const due_payment& due, const payment_response& response);
 
 // Handles a hint that the payment has changed: the payment becomes due now or, if a worker is reading it,

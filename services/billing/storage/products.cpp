@@ -2,10 +2,10 @@
 
 #include "domain/faq_parser.hpp"
 #include "domain/input_checks.hpp"
-#include "storage/provider_account_rows.hpp"
 #include "storage/seat_inventory.hpp"
-#include "storage/seller_terms.hpp"
-#include "storage/shop_quotas.hpp"
+#include "storage/sellers/provider_account_rows.hpp"
+#include "storage/sellers/seller_terms.hpp"
+#include "storage/sellers/shop_quotas.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"

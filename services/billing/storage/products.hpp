@@ -67,7 +67,8 @@ struct product
     // Read only: see billing.product_goods().
     bool is_sold_per_unit = false;
     bool is_paused = false;
-    // Read only, and empty unless billing keeps the product for another daemon's listing (storage/listing_product_sync.hpp).
+    // Read only, and empty unless billing keeps the product for another daemon's listing
+    // (storage/listings/listing_product_sync.hpp).
     std::string listing_path{};  // the page that sells it
     std::string listing_title{}; // of that page; empty: the product has its own card in the shop
     std::string staff_path{};    // the page on which it is edited

@@ -3,7 +3,7 @@
 #include "storage/subscription_alerts.hpp"
 
 #include "domain/renewal_decision.hpp"
-#include "storage/order_sql_helpers.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
 #include "storage/subscription_notifications.hpp"
 #include "storage/subscriptions.hpp"
 

@@ -1,7 +1,7 @@
 #include "storage/saved_methods.hpp"
 
 #include "storage/payments.hpp"
-#include "storage/provider_account_rows.hpp"
+#include "storage/sellers/provider_account_rows.hpp"
 
 namespace coursegate::billing {
 namespace {

@@ -1,7 +1,7 @@
 #include "storage/seat_inventory.hpp"
 
 #include "domain/input_checks.hpp"
-#include "storage/order_sql_helpers.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
 #include "storage/payments.hpp"
 
 #include "coursegate/db/rows.hpp"

@@ -5,7 +5,7 @@
 // stocks.
 #pragma once
 
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 #include "storage/products.hpp"
 
 #include "coursegate/base/uuid.hpp"

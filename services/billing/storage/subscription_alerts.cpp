@@ -1,7 +1,7 @@
 #include "storage/subscription_alerts.hpp"
 
-#include "storage/order_sql_helpers.hpp"
-#include "storage/sale_notifications.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
+#include "storage/sellers/sale_notifications.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/notification_requested.hpp"

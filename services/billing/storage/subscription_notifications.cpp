@@ -1,6 +1,6 @@
 #include "storage/subscription_notifications.hpp"
 
-#include "storage/order_sql_helpers.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
 
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"

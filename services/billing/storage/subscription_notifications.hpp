@@ -4,7 +4,7 @@
 // "reminder".
 #pragma once
 
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 #include "storage/subscriptions.hpp"
 
 #include "coursegate/events/notification_requested.hpp"

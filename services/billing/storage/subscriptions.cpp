@@ -1,8 +1,8 @@
 #include "storage/subscriptions.hpp"
 
-#include "storage/order_sql_helpers.hpp"
-#include "storage/provider_account_rows.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
 #include "storage/saved_methods.hpp"
+#include "storage/sellers/provider_account_rows.hpp"
 #include "storage/subscription_notifications.hpp"
 
 #include "coursegate/db/rows.hpp"

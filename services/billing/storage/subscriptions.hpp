@@ -6,7 +6,7 @@
 
 #include "domain/money.hpp"
 #include "domain/renewal_decision.hpp"
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"

@@ -1,8 +1,8 @@
-#include "storage/disputes.hpp"
-#include "storage/order_maintenance.hpp"
-#include "storage/prepayment_final_receipts.hpp"
-#include "storage/refund_requests.hpp"
-#include "storage/refunds.hpp"
+#include "storage/checkout/order_maintenance.hpp"
+#include "storage/receipts/prepayment_final_receipts.hpp"
+#include "storage/refunds/disputes.hpp"
+#include "storage/refunds/refund_requests.hpp"
+#include "storage/refunds/refunds.hpp"
 #include "tests/payments_fixture.hpp"
 
 #include "coursegate/testkit/pdf_text.hpp"

@@ -1,13 +1,13 @@
 // Several items in one order, their return one by one, and free orders. tests/e2e/shows/test_orders.py has the pages.
 #include "shop_fixture.hpp"
 
-#include "storage/disputes.hpp"
 #include "storage/ledger.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
-#include "storage/refunds.hpp"
-#include "storage/returned_item_refunds.hpp"
-#include "storage/sales_reports.hpp"
+#include "storage/refunds/disputes.hpp"
+#include "storage/refunds/refunds.hpp"
+#include "storage/refunds/returned_item_refunds.hpp"
+#include "storage/reports/sales_reports.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,11 +1,11 @@
 #include "shop_fixture.hpp"
 
-#include "storage/entitlements.hpp"
+#include "storage/catalog/unlock_modes.hpp"
+#include "storage/checkout/order_maintenance.hpp"
 #include "storage/ledger.hpp"
-#include "storage/order_maintenance.hpp"
-#include "storage/promo_code_attempts.hpp"
-#include "storage/refunds.hpp"
-#include "storage/unlock_modes.hpp"
+#include "storage/orders/entitlements.hpp"
+#include "storage/promo_codes/promo_code_attempts.hpp"
+#include "storage/refunds/refunds.hpp"
 
 #include "coursegate/async/task_group.hpp"
 #include "coursegate/runtime/account_hooks.hpp"

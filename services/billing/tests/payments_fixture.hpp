@@ -10,7 +10,7 @@
 #include "handlers/context.hpp"
 #include "handlers/payment_worker.hpp"
 #include "storage/ledger.hpp"
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 #include "tests/fake_providers.hpp"
 #include "tests/fake_stripe.hpp"
 

@@ -1,10 +1,10 @@
 // Limits per person against many accounts of one mailbox, and the limits on seats that are held without payment.
 #include "shop_fixture.hpp"
-#include "storage/order_maintenance.hpp"
-#include "storage/promo_code_attempts.hpp"
+#include "storage/checkout/order_maintenance.hpp"
+#include "storage/promo_codes/promo_code_attempts.hpp"
 #include "storage/seat_inventory.hpp"
-#include "storage/waitlist.hpp"
-#include "storage/waitlist_offers.hpp"
+#include "storage/waitlist/waitlist.hpp"
+#include "storage/waitlist/waitlist_offers.hpp"
 
 #include "coursegate/site/request_error.hpp"
 

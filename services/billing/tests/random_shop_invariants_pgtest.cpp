@@ -2,11 +2,11 @@
 // entitlements match orders.
 #include "shop_fixture.hpp"
 
-#include "storage/disputes.hpp"
-#include "storage/entitlements.hpp"
+#include "storage/checkout/order_maintenance.hpp"
 #include "storage/ledger.hpp"
-#include "storage/order_maintenance.hpp"
-#include "storage/refunds.hpp"
+#include "storage/orders/entitlements.hpp"
+#include "storage/refunds/disputes.hpp"
+#include "storage/refunds/refunds.hpp"
 #include "storage/seat_inventory.hpp"
 
 #include "coursegate/base/encoding.hpp"

@@ -1,8 +1,8 @@
 #include "shop_fixture.hpp"
 
 #include "storage/affected_subscriptions.hpp"
+#include "storage/catalog/storefront_queries.hpp"
 #include "storage/renewals.hpp"
-#include "storage/storefront_queries.hpp"
 #include "storage/subscription_alerts.hpp"
 #include "storage/subscriptions.hpp"
 

@@ -1,6 +1,6 @@
 // Refunds and disputes that begin at the provider.
-#include "storage/disputes.hpp"
-#include "storage/refunds.hpp"
+#include "storage/refunds/disputes.hpp"
+#include "storage/refunds/refunds.hpp"
 #include "tests/payments_fixture.hpp"
 
 #include "coursegate/site/request_error.hpp"

@@ -1,5 +1,5 @@
-#include "storage/cross_author_privacy_checks.hpp"
-#include "storage/sale_notifications.hpp"
+#include "storage/permissions/cross_author_privacy_checks.hpp"
+#include "storage/sellers/sale_notifications.hpp"
 #include "tests/payments_fixture.hpp"
 
 #include "coursegate/testkit/avoid_midnight.hpp"

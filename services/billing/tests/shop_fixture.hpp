@@ -1,7 +1,7 @@
 // A shop for tests: course 5 with the module 51 (lessons 501 and 502) and the module 52 (lesson 503), sold in several ways.
 #pragma once
 
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 #include "storage/payments.hpp"
 
 #include "coursegate/db/transaction.hpp"

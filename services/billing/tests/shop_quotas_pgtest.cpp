@@ -1,8 +1,8 @@
 #include "shop_fixture.hpp"
 
-#include "storage/landing_page_content.hpp"
+#include "storage/catalog/landing_page_content.hpp"
 #include "storage/products.hpp"
-#include "storage/seller_terms.hpp"
+#include "storage/sellers/seller_terms.hpp"
 
 #include "coursegate/base/encoding.hpp"
 

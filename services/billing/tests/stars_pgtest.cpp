@@ -1,6 +1,6 @@
-#include "storage/discrepancies.hpp"
-#include "storage/refunds.hpp"
-#include "storage/star_charges.hpp"
+#include "storage/refunds/discrepancies.hpp"
+#include "storage/refunds/refunds.hpp"
+#include "storage/stars/star_charges.hpp"
 #include "tests/payments_fixture.hpp"
 #include "tests/shop_fixture.hpp"
 

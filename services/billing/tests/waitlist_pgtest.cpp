@@ -1,9 +1,9 @@
 // The waitlist without its timer, so that the moments between a freed seat and its offer can be inspected.
 // tests/e2e/shows/test_waitlist.py has the pages, entries for several seats, and the time to the offer.
 #include "shop_fixture.hpp"
-#include "storage/order_maintenance.hpp"
-#include "storage/waitlist.hpp"
-#include "storage/waitlist_offers.hpp"
+#include "storage/checkout/order_maintenance.hpp"
+#include "storage/waitlist/waitlist.hpp"
+#include "storage/waitlist/waitlist_offers.hpp"
 
 #include "coursegate/site/request_error.hpp"
 

@@ -1,8 +1,8 @@
 #include "handlers/api/products_api.hpp"
 
 #include "handlers/api/serialization.hpp"
-#include "storage/storefront_queries.hpp"
-#include "storage/team_permissions.hpp"
+#include "storage/catalog/storefront_queries.hpp"
+#include "storage/permissions/team_permissions.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/validation.hpp"

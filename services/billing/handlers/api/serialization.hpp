@@ -2,9 +2,9 @@
 // seller.
 #pragma once
 
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 #include "storage/products.hpp"
-#include "storage/sellers.hpp"
+#include "storage/sellers/sellers.hpp"
 
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_reader.hpp"

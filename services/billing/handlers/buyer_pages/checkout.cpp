@@ -8,9 +8,9 @@
 #include "handlers/buyer_pages/other_currency_options.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/buyer_pages/subscriptions.hpp"
-#include "storage/landing_page_content.hpp"
-#include "storage/order_sql_helpers.hpp"
-#include "storage/orders.hpp"
+#include "storage/catalog/landing_page_content.hpp"
+#include "storage/orders/order_sql_helpers.hpp"
+#include "storage/orders/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/seat_inventory.hpp"
 

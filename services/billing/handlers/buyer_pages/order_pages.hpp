@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/context.hpp"
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "handlers/buyer_pages/product_display.hpp"
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 
 #include <vector>
 

@@ -2,10 +2,10 @@
 #pragma once
 
 #include "handlers/context.hpp"
-#include "storage/landing_page_content.hpp"
-#include "storage/refund_requests.hpp"
-#include "storage/seller_terms.hpp"
-#include "storage/sellers.hpp"
+#include "storage/catalog/landing_page_content.hpp"
+#include "storage/refunds/refund_requests.hpp"
+#include "storage/sellers/seller_terms.hpp"
+#include "storage/sellers/sellers.hpp"
 
 #include "coursegate/site/page_translator.hpp"
 

@@ -1,9 +1,9 @@
 // How a product and its payment methods are described to a buyer, in the buyer's language.
 #pragma once
 
-#include "storage/orders.hpp"
+#include "storage/catalog/storefront_queries.hpp"
+#include "storage/orders/orders.hpp"
 #include "storage/products.hpp"
-#include "storage/storefront_queries.hpp"
 
 #include "coursegate/site/page_translator.hpp"
 

@@ -4,9 +4,9 @@
 #include "handlers/buyer_pages/catalog_and_product_pages.hpp"
 #include "handlers/buyer_pages/landing_page.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
-#include "storage/sellers.hpp"
+#include "storage/sellers/sellers.hpp"
 #include "storage/subscriptions.hpp"
-#include "storage/waitlist.hpp"
+#include "storage/waitlist/waitlist.hpp"
 
 #include "coursegate/site/request_error.hpp"
 

@@ -3,9 +3,9 @@
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
 #include "storage/payments.hpp"
-#include "storage/refunds.hpp"
-#include "storage/seller_terms.hpp"
-#include "storage/sellers.hpp"
+#include "storage/refunds/refunds.hpp"
+#include "storage/sellers/seller_terms.hpp"
+#include "storage/sellers/sellers.hpp"
 
 #include "coursegate/pdf/sheet.hpp"
 #include "coursegate/site/request_error.hpp"

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "handlers/context.hpp"
-#include "storage/orders.hpp"
-#include "storage/waitlist.hpp"
+#include "storage/orders/orders.hpp"
+#include "storage/waitlist/waitlist.hpp"
 
 #include "coursegate/site/page_translator.hpp"
 

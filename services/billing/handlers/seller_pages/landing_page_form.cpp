@@ -4,7 +4,7 @@
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/provider_account_rows.hpp"
+#include "storage/sellers/provider_account_rows.hpp"
 
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/image_upload.hpp"

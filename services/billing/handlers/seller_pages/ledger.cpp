@@ -1,7 +1,7 @@
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/sales_reports.hpp"
+#include "storage/reports/sales_reports.hpp"
 
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/local_dates.hpp"

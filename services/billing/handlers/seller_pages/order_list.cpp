@@ -4,8 +4,8 @@
 #include "handlers/seller_pages/order_details.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/cross_author_privacy_checks.hpp"
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
+#include "storage/permissions/cross_author_privacy_checks.hpp"
 #include "storage/products.hpp"
 
 #include "coursegate/site/audience.hpp"

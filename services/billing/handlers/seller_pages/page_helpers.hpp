@@ -3,7 +3,7 @@
 
 #include "domain/money.hpp"
 #include "handlers/context.hpp"
-#include "storage/team_permissions.hpp"
+#include "storage/permissions/team_permissions.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/page_form.hpp"

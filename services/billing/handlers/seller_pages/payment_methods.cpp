@@ -1,8 +1,8 @@
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/discrepancies.hpp"
-#include "storage/provider_accounts.hpp"
+#include "storage/refunds/discrepancies.hpp"
+#include "storage/sellers/provider_accounts.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"

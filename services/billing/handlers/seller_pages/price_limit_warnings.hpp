@@ -3,8 +3,8 @@
 
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "storage/products.hpp"
-#include "storage/provider_accounts.hpp"
 #include "storage/seat_inventory.hpp"
+#include "storage/sellers/provider_accounts.hpp"
 
 #include <optional>
 #include <string>

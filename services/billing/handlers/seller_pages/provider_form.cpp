@@ -5,7 +5,7 @@
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "handlers/seller_pages/price_limit_warnings.hpp"
 #include "storage/affected_subscriptions.hpp"
-#include "storage/provider_accounts.hpp"
+#include "storage/sellers/provider_accounts.hpp"
 
 #include "coursegate/base/error.hpp"
 #include "coursegate/base/text.hpp"
@@ -27,7 +27,7 @@ using texts::say;
 
 using choices = std::vector<std::pair<std::string_view, std::string_view>>;
 
-// A field of a provider's form; storage/provider_accounts.hpp explains the fields.
+// A field of a provider's form; storage/sellers/provider_accounts.hpp explains the fields.
 struct provider_setting
 {
     std::string_view name;

@@ -1,7 +1,7 @@
 #include "handlers/seller_pages/sales_report.hpp"
 
-#include "storage/sales_reports.hpp"
-#include "storage/star_charges.hpp"
+#include "storage/reports/sales_reports.hpp"
+#include "storage/stars/star_charges.hpp"
 
 #include "coursegate/site/local_dates.hpp"
 

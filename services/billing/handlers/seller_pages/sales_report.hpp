@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/sales_figures.hpp"
+#include "storage/reports/sales_figures.hpp"
 
 #include "coursegate/site/report_period.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/sale_notifications.hpp"
+#include "storage/sellers/sale_notifications.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/report_period.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/context.hpp"
-#include "storage/sellers.hpp"
+#include "storage/sellers/sellers.hpp"
 
 #include "coursegate/site/page_form.hpp"
 

@@ -3,7 +3,7 @@
 #include "handlers/buyer_pages/landing_page.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
-#include "storage/seller_terms.hpp"
+#include "storage/sellers/seller_terms.hpp"
 
 #include "coursegate/site/request_reader.hpp"
 

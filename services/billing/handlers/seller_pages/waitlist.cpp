@@ -1,5 +1,5 @@
 // A product's waitlist as its seller sees it: who waits, who has an offer, and why the others have none.
-#include "storage/waitlist.hpp"
+#include "storage/waitlist/waitlist.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "storage/seat_inventory.hpp"

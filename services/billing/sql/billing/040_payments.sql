@@ -106,9 +106,9 @@ create or replace trigger schedule_final_receipt after insert or update of state
     when (new.is_prepayment and new.state = 'succeeded') execute function schedule_final_receipt();
 
 -- A row for each paid order. `rest`: the money of the items that are left, and `piece`: that of the next one, both in
--- the currency's minor unit. `percent`: by the refund schedule of the order's day, as storage/seller_terms.cpp reads
--- it; null without a refund schedule. Telegram returns all Stars of a payment or none. During a dispute an item has no
--- price, and would escape the refund schedule.
+-- the currency's minor unit. `percent`: by the refund schedule of the order's day, as storage/sellers/seller_terms.cpp
+-- reads it; null without a refund schedule. Telegram returns all Stars of a payment or none. During a dispute an item
+-- has no price, and would escape the refund schedule.
 create or replace view v_return_terms as
     select o.order_id, o.currency, m.rest, m.rest / greatest(1, o.quantity - o.returned) as piece,
         case when t.percent > 0 and o.currency = 'XTR' then 100 else t.percent end as percent,
