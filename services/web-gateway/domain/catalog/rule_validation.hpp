@@ -1,4 +1,7 @@
 // Validation of access rules and course settings.
+//
+// The rule `always` would put every account's email address into an author's Boomstream project, so only
+// admins may set it.
 #pragma once
 
 #include "domain/course.hpp"

@@ -1,4 +1,7 @@
 // An author enters a course's keys, which are checked before they are stored.
+//
+// Assistants can read the gradebook too, so connecting a course needs Stepik's `manage_permissions`. A course
+// that is already connected is never taken over that way.
 #pragma once
 
 #include "handlers/catalog/credential_checks.hpp"

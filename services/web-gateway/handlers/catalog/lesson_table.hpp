@@ -1,4 +1,7 @@
 // The table of the Lessons tab (lesson_table.part.html).
+//
+// A page has 100 lessons, and a row links to a form for each change. A video shows the status that
+// boomstream-grant has stored.
 #pragma once
 
 #include "handlers/catalog/media_view.hpp"

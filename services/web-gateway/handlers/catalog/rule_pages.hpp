@@ -1,4 +1,8 @@
 // /admin/courses/{course_id}/rules: edits access rules, and previews who would get access.
+//
+// Saving a rule can reset every lesson that only the former rule unlocked, up to 20,000 pairs of student and
+// lesson, in the same transaction. Like a reset of one lesson, this needs the `students` permission and
+// cannot be undone.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"

@@ -1,5 +1,8 @@
 // Reads the types of subscriptions from Boomstream, wherever they were named: in a form, a table of videos, the API
 // or the environment. What Boomstream reports replaces what an author has stated.
+//
+// A type is never guessed, and is read again every hour. Until Boomstream or the author states it, the
+// subscription's videos stay locked, and after a minute this is reported as a problem.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"

@@ -1,5 +1,8 @@
 // Checks the videos that are about to be attached, for the lesson's form, the table and the API alike.
 // If Boomstream fails or is slow, the remaining videos are saved unchecked, and their status tells the author.
+//
+// All three refuse a code that Boomstream does not know. The form and the table add a new video to its
+// subscription, and the API does not.
 #pragma once
 
 #include "handlers/catalog/media_view.hpp"

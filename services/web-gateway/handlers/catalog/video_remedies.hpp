@@ -1,4 +1,8 @@
 // The buttons beside a video or a lesson that has a problem.
+//
+// A lesson that was added on Stepik after the course was connected, or whose earned video was removed, is a
+// problem until it gets a video or the author selects "Needs no video". Videos can move only to a lesson that
+// has none, and not while a replacement is awaited.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -1,4 +1,6 @@
 // The menu of the admin area: five groups by task, a list of things to create, and the settings.
+//
+// Its indicators are cached for five seconds.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"

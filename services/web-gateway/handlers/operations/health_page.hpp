@@ -1,5 +1,10 @@
 // /admin/problems, the Health page: what needs a person, what is retried automatically, what other daemons report,
 // and the ways to repair.
+//
+// The page is needed most when a daemon is down, so the gateway serves it, as it does the other daemons'
+// scripts. Without monitoring, the page names the daemons that hold no database connection.
+// /admin/problems/students lists the students affected by a video's status, a delayed Boomstream call, a
+// failing sync or a missing Stepik token.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"

@@ -1,4 +1,6 @@
 // /admin, the Today dashboard for staff: key figures, alerts, pending work (today_agenda.hpp) and recent unlocks.
+//
+// Paid orders count at their full price here. Only the sales pages subtract partial refunds.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -1,5 +1,8 @@
 // GET /dashboard/updates, GET /v1/me/stream: notifies an open page, or a program, that something about its user
 // has changed.
+//
+// A reconnecting page sends its age (?age=), and reloads only if the event log has changed since. An API
+// key's stream ends after ten minutes.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -1,4 +1,7 @@
 // The page of a course that the student has finished: name, date, a text to share, and what comes next.
+//
+// Stepik does not say when a lesson was passed before our first read, so the page then says "Completed on"
+// with the date of that first sync.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -1,4 +1,7 @@
 // The student dashboard.
+//
+// A lesson without tasks cannot be passed on Stepik. A module counts it once it is watched or all the
+// module's tasks are solved. Course progress, the bot and the API do not count it.
 #pragma once
 
 #include "domain/course.hpp"

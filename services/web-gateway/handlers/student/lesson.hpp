@@ -1,4 +1,7 @@
 // A lesson's own page: its video if the lesson is unlocked, else the reason why it is not.
+//
+// While the page waits for a grant, it moves the grant to the front of the course's queue. Watching does the
+// same for the student's pending Boomstream call.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -1,5 +1,7 @@
 // The link that an author puts into a lesson on Stepik. Regular polling may take minutes to reach a student of a
 // large course, so the link has that student read first. The lesson's page then updates itself.
+//
+// The link requests a student at most once in 3 s and 60 times an hour, and never for an unlocked lesson.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -2,6 +2,10 @@
 //
 // A message and the notifications about it are one transaction: a crash before COMMIT leaves neither, and after COMMIT
 // the outbox sends the notifications. Callers make a repeated request harmless with site::run_idempotent.
+//
+// Messages are plain text, which looks the same on a page, in a chat and in an email. Only the answers of the
+// public FAQ are rendered as Markdown. A notification only refers to a message, so the event log keeps no
+// text after the asker's account is erased.
 #pragma once
 
 #include "domain/staff_permissions.hpp"
