@@ -1,4 +1,12 @@
 // Whether the next period of a subscription gives its buyer anything. It does if any of its parts does.
+//
+// The next period is judged from the reminder on, and again before the provider's call. If no part is usable, the
+// subscription is on hold, and is judged each hour. Afterwards the buyer gets a day's notice, and the period counts
+// from the charge. Stars and payments by hand for an unusable period are refunded. Lessons are usable if they have a
+// video that is not known to be broken and that the buyer does not have for free, or if a channel comes with them.
+//
+// A course that is closed for the buyer counts as a manual lock of every product with its lessons, bundles included.
+// Unpaid orders expire, and money that still arrives is refunded.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -1,4 +1,7 @@
 // What buying a product would add to the access that a person has.
+//
+// Nothing promotes a product in billing.v_redundant_products. It can still be bought, because the course may get more
+// lessons.
 #pragma once
 
 namespace coursegate::billing {

@@ -1,4 +1,10 @@
 // The rules of automatic renewal: which purchases can renew, and what a subscription needs next.
+//
+// An outage is not the buyer's fault, so it uses no grace: grace is three steps of a day, not a deadline. An
+// unreachable provider and a seller's invalid key count as outages. Any other rejection on the seller's side is
+// repeated for a day, and then counts as a decline. A period that is all but over by then is skipped, and the next
+// begins at the charge. If billing was down for longer than the grace, the next period counts from three days before
+// its return.
 #pragma once
 
 #include "domain/money.hpp"

@@ -1,5 +1,7 @@
 // A subscriber changes the payment method by paying the next period early, and the subscription adopts the method that
 // this payment saves. The automatic charge would pay the same order, so a period is never paid twice.
+//
+// The automatic charge waits about an hour for a buyer who is paying. Money that comes after it is refunded.
 #pragma once
 
 #include "storage/payments.hpp"

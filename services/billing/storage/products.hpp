@@ -1,4 +1,8 @@
 // Products, prices and promo codes (billing.products, prices and codes).
+//
+// A promo code never exceeds its usage limit, because that would spend the seller's money. An order counts as one use.
+// An unpaid order reserves its use for ten minutes from the buyer's first order with the code. After that, another
+// buyer may take the use if no other is left, and a late payment of the first order is refunded.
 #pragma once
 
 #include "domain/money.hpp"

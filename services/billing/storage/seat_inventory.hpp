@@ -3,6 +3,12 @@
 // Triggers on billing.orders keep `taken` in step, so code that expires, cancels or refunds an order calls nothing
 // here. Seats are taken at once and freed at COMMIT. The order of locks is: buyer, orders, promo codes, the seller's
 // stocks.
+//
+// A product has limited seats if it sets `capacity`, shares the capacity of another product, or contains goods with
+// stocks. Open orders, paid orders and gifts take seats. A late payment takes an available seat or is refunded.
+//
+// A course counts people: a student has one seat until access ends. Goods count units, even after an account is
+// deleted, because a friend may hold the ticket. Lowering a limit takes no seat away.
 #pragma once
 
 #include "storage/orders/orders.hpp"

@@ -2,6 +2,13 @@
 //
 // Each change is part of the caller's transaction, together with its notification. The order of locks is: the buyer's
 // orders, the subscription, the seller's stocks.
+//
+// A buyer who ticks the checkbox agrees to the regular price for each further period. The first order keeps that
+// wording, and its ID is the subscription's. Each later period is an order of its own, so receipts, refunds, seats and
+// reports need nothing new.
+//
+// Temporary access postpones the charge. Lifetime access, a larger subscription or a newer one to the same replaces the
+// subscription. A later refund does not revive it, because its card has been released.
 #pragma once
 
 #include "domain/money.hpp"

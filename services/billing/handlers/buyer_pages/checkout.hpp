@@ -1,4 +1,7 @@
 // Checkout: from "Buy" to the provider's payment page.
+//
+// A GET never places an order, or any link could replace an open one. After sign-in a script submits the form, if
+// localStorage shows that "Buy" was clicked within an hour at this price or a higher one.
 #pragma once
 
 #include "handlers/context.hpp"

@@ -1,4 +1,7 @@
 // The landing page content of a product, and the first video that a buyer sees.
+//
+// Sellers write CommonMark. HTML is shown as text, images are dropped, and a trailer on another site is a link, not a
+// frame.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

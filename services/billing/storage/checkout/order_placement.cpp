@@ -1,4 +1,8 @@
 // Order creation: place_order, quote_order and gift_product.
+//
+// A seller's new orders wait for each other, which gives order numbers without gaps. The same lock guards capacity. All
+// other checks come before that lock, so an order that awaits payment holds it for five to eight round trips. A free
+// order is also settled under it.
 #include "domain/input_checks.hpp"
 #include "domain/payment_limits.hpp"
 #include "domain/promo_code_pricing.hpp"

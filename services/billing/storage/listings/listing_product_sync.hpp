@@ -1,4 +1,8 @@
 // The products that billing keeps for other daemons' listings (docs/reference/extension-points.md).
+//
+// The shop has one card for each show. When a listing goes off sale, its unpaid orders end and late payments are
+// refunded. Stars cannot buy in-person events. For a listing without a price, such as a tip, the buyer chooses the
+// amount: no promo code applies, and the shop does not list it.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

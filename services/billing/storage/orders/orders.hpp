@@ -2,6 +2,8 @@
 //
 // Each change is one transaction together with its effects: entitlements, entitlement_changed, the buyer's
 // notification. A crash before COMMIT leaves nothing; after COMMIT the outbox has the events.
+//
+// An order is a snapshot of its product, so a later change of the price never affects it.
 #pragma once
 
 #include "domain/money.hpp"

@@ -1,5 +1,7 @@
 // Team permissions in a shop (decision 67). Members need `sales`, and each action that gives away money or videos
 // needs an additional permission. Owners pass every check.
+//
+// Members never see keys, payouts or the seller's legal details.
 #pragma once
 
 #include "storage/orders/orders.hpp"

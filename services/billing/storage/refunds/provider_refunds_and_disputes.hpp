@@ -4,6 +4,8 @@
 //
 // A crash before the webhook is stored: the provider resends it. A crash later: the payment is due again when its
 // lease ends. Each reversal counts once, by the provider's id.
+//
+// Our own refunds carry our ID, so they are never confused with those that began at the provider.
 #pragma once
 
 #include "clients/payment_provider.hpp"

@@ -1,6 +1,9 @@
 // Refunds of individual items of an order. One transaction counts the items, decides their refund, frees their seats
 // and publishes entitlement_changed. A crash before COMMIT leaves nothing. After COMMIT `orders.returned` has reached
 // the wanted number, so the same request changes nothing, and the payment worker sends the money.
+//
+// Each item gets its share of the remaining money, rounded down, and the last gets the rest. The seller handles bank
+// transfers and parts of a bundle. A disputed order waits for the dispute.
 #pragma once
 
 #include "storage/orders/orders.hpp"

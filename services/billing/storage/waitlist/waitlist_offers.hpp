@@ -3,6 +3,11 @@
 // Nothing wakes this work: it compares entries with free seats each second, so how a seat became free does not matter.
 // Any number of instances may run it. A crash before COMMIT leaves nothing, and the next round finds the same entry;
 // after COMMIT the outbox has the notification.
+//
+// An offer is an ordinary order with a longer reservation, so whatever ends an order releases the seat. A free offer
+// must be confirmed too. Seats that fit no entry stay on sale, or they might stay empty. Gifts and late payments bypass
+// the waitlist. One missed offer moves the person to the end, and a second removes them. The end of the sale cancels
+// open offers, but a pause keeps the waitlist.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
