@@ -3,7 +3,7 @@
 // here. web-gateway rewrites every rejection on these routes (legacy_errors.hpp).
 //
 // Temporary until 2027-12-31: by then those workers use /v1. The routes below /api and /health in slice.json,
-// storage/legacy_api and web-gateway's legacy_errors go with it.
+// storage/legacy_worker_api_queries.hpp and web-gateway's legacy_errors go with it.
 #include "domain/link_validation.hpp"
 #include "domain/multiline_text.hpp"
 #include "handlers/api/serialization.hpp"
