@@ -3,7 +3,7 @@
 // billing's own.
 #include "clients/payment_provider.hpp"
 #include "handlers/payment_worker.hpp"
-#include "storage/orders.hpp"
+#include "storage/orders/orders.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/server.hpp"

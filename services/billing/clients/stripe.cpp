@@ -263,8 +263,8 @@ async::task<payment_response> stripe::fetch_payment(
     auto path = "/checkout/sessions/" + base::percent_encode(request.provider_object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
     const auto got = co_await get(account, std::move(path));
-    if (request.should_close && got.is_ok() && fields::json_text(got.body, "status") == "open")
-    { // provider's word
+    const bool is_open = got.is_ok() && fields::json_text(got.body, "status") == "open"; // provider's word
+    if (request.should_close && is_open) {
         // Stripe refuses if the buyer has paid meanwhile. Then, or after a crash, the next poll gets the result.
         auto expire = "/checkout/sessions/" + base::percent_encode(request.provider_object_id) + "/expire";
         const auto closed = co_await post(account, std::move(expire), std::string(), base::new_uuid());
