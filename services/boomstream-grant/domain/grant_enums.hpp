@@ -55,7 +55,6 @@ constexpr student_rank rank_in(call_priority queue)
 
 // What unlocked the lesson: one of the rules, a person, another slice's entitlement, or `backfill` (the pass is older
 // than the account, than the video, or than our first sync of the course).
-// Column: access.grants.cause.
 BOOST_DEFINE_ENUM_CLASS(grant_cause, on_pass, on_review, always, on_enrollment, with_previous, after_days,
     manual, entitled, backfill)
 
